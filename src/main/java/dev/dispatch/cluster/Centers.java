@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,9 @@ public class Centers {
 
     /** The latest status of each center, by its id. */
     final Map<UUID, Center> statuses = new ConcurrentHashMap<>();
+
+    /** The members that were seen, less those that have left gracefully or were replaced. */
+    private final Set<UUID> expected = new HashSet<>();
 
     private final BackgroundQuery<Map<String, Claim>> claims;
     private volatile Map<String, Claim> latestClaims = Map.of();
@@ -172,7 +176,26 @@ public class Centers {
         });
     }
 
-    /** The process of this center, and those of all members of the cluster. */
+    /**
+     * Whether this center has lost more centers than are left, as on the smaller side of a split. Knows only the members that were present at
+     * earlier calls.
+     */
+    public synchronized boolean isOutnumbered() {
+        MembershipView members = membershipView();
+        expected.removeIf(
+                id -> !members.present().contains(id) && members.leaving().contains(id));
+        for (UUID id : members.present()) {
+            if (expected.add(id)) {
+                expected.stream()
+                        .filter(old -> !members.present().contains(old))
+                        .findAny()
+                        .ifPresent(expected::remove);
+            }
+        }
+        return 2 * members.present().size() < expected.size();
+    }
+
+    /** The process of this center. Unlike its id, it stays the same in a merge. */
     public UUID process() {
         return process(cluster.getLocalMember());
     }

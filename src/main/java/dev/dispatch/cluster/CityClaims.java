@@ -13,6 +13,7 @@ import dev.dispatch.settings.ListenAddress;
 import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -84,7 +85,7 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
         String where = claim == null ? older.getAddress().toString() : claim.where();
         new TreeMap<>(hazelcast.getCluster().getLocalMember().getAttributes()).forEach((setting, value) -> {
             String other = older.getAttribute(setting);
-            if (!setting.equals(MemberConfig.PROCESS) && !value.equals(other)) {
+            if (!Set.of(MemberConfig.PROCESS, MemberConfig.KINDS).contains(setting) && !value.equals(other)) {
                 throw new StartRefusedException(
                         "%s is %s, but %s at the center at %s; all centers of a cluster must have the same"
                                 .formatted(setting, value, other, where));

@@ -128,7 +128,7 @@ public class LocalCenter {
         long now = clock.millis();
         if (now - lossAt > LOSS_LOG_MILLIS) {
             log.warn(
-                    "Some partitions have lost all their copies; their superheroes are gone, unless the other half of a split has them");
+                    "Some partitions have lost all their copies; their workers are gone, unless a store or the other half of a split has them");
         }
         lossAt = now;
     }

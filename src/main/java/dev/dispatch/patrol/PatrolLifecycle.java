@@ -1,10 +1,7 @@
 package dev.dispatch.patrol;
 
-import com.hazelcast.cluster.Member;
-import com.hazelcast.cluster.MembershipAdapter;
-import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import dev.dispatch.cluster.FreezeDetector;
 import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.cluster.member.LifecyclePhase;
 import dev.dispatch.registry.PlannedTerminations;
@@ -12,8 +9,7 @@ import dev.dispatch.settings.DispatchProperties;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -22,7 +18,7 @@ import org.springframework.stereotype.Component;
 
 /** Runs beats and the other tasks of the patrol while this center is a member. No exception ends a task. */
 @Component
-class PatrolLifecycle extends MembershipAdapter implements SmartLifecycle {
+class PatrolLifecycle implements SmartLifecycle {
     private final HazelcastInstance hazelcast;
     private final PatrolLoop loop;
     private final PlannedTerminations terminations;
@@ -31,7 +27,6 @@ class PatrolLifecycle extends MembershipAdapter implements SmartLifecycle {
     private final Duration sweep;
     private final FreezeDetector freezeDetector;
     private final ThreadPoolTaskScheduler tasks = new ThreadPoolTaskScheduler();
-    private volatile boolean confirming;
     private volatile boolean running;
 
     PatrolLifecycle(
@@ -55,15 +50,9 @@ class PatrolLifecycle extends MembershipAdapter implements SmartLifecycle {
 
     @Override
     public void start() {
-        freezeDetector.startAt(System.nanoTime(), members());
-        hazelcast.getLifecycleService().addLifecycleListener(event -> {
-            if (event.getState() == LifecycleState.MERGED) {
-                freezeDetector.rejoined();
-            }
-        });
-        hazelcast.getCluster().addMembershipListener(this);
+        BooleanSupplier isSuspended = freezeDetector.watch(hazelcast, loop::askOthers);
         tasks.initialize();
-        schedule("beat", this::beat, () -> Instant.now().plus(untilNextBeat(loop.untilDue(), beat)));
+        schedule("beat", () -> beat(isSuspended), () -> Instant.now().plus(untilNextBeat(loop.untilDue(), beat)));
         schedule("sweep", loop::sweep, () -> Instant.now().plus(sweep));
         // All centers report at the same time, so a page changes once a second, not once per center
         schedule("report", loop::report, () -> nextSecond(Instant.now()));
@@ -92,35 +81,10 @@ class PatrolLifecycle extends MembershipAdapter implements SmartLifecycle {
         return LifecyclePhase.PATROL;
     }
 
-    /**
-     * In a merge, only members of the smaller half get {@code MERGED}; those of the larger half see members join. A center that
-     * starts joins as a lite member, and proves nothing.
-     */
-    @Override
-    public void memberAdded(MembershipEvent event) {
-        if (!event.getMember().isLiteMember()) {
-            freezeDetector.rejoined();
-        }
-    }
-
-    private void beat() {
-        if (!freezeDetector.suspendsBeat(System.nanoTime(), members())) {
+    private void beat(BooleanSupplier isSuspended) {
+        if (!isSuspended.getAsBoolean()) {
             loop.beat();
-        } else if (!confirming) {
-            confirmMembership();
         }
-    }
-
-    private void confirmMembership() {
-        long suspension = freezeDetector.suspension();
-        CompletionStage<?> answer = loop.askOthers();
-        confirming = true; // only now: a call that throws has no answer
-        answer.thenRun(() -> freezeDetector.confirmed(suspension, members()))
-                .whenComplete((done, failure) -> confirming = false);
-    }
-
-    private Set<Member> members() {
-        return hazelcast.getCluster().getMembers();
     }
 
     /**

@@ -15,12 +15,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -150,13 +148,8 @@ class PatrolLoop {
         });
     }
 
-    /** Asks the rosters at other centers, which do not answer a center that they have removed. Does not block. */
     CompletionStage<?> askOthers() {
-        Set<Integer> others = new HashSet<>(rosters.all());
-        others.removeAll(rosters.own());
-        return others.isEmpty()
-                ? CompletableFuture.failedStage(new IllegalStateException("No other center has rosters"))
-                : rosters.sweep(others);
+        return rosters.askOthers();
     }
 
     /** Publishes falls and completed takeovers, and reports the status of this center to all centers. */

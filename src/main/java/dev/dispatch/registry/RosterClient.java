@@ -119,7 +119,7 @@ public record RosterClient(
         return answer;
     }
 
-    public <R> @Nullable R query(int key, RosterQuery<R> query) {
+    <R> @Nullable R query(int key, RosterQuery<R> query) {
         return this.<@Nullable R>await(
                 nanoTime.getAsLong(),
                 () -> rosters.submit(key, query),
@@ -127,7 +127,7 @@ public record RosterClient(
     }
 
     /** Without a store, rosters that do not exist yet have no answer. */
-    <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         return query(nanoTime.getAsLong(), keys, query);
     }
 

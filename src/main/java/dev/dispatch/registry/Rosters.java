@@ -22,6 +22,7 @@ import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.StoreLocation;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -125,9 +126,13 @@ public class Rosters {
         return submit(keys, new RosterQuery.FindUnsaved(limit));
     }
 
-    /** Asks for at least so many workers that have changed since a version, if there are; for those whose turns run once. */
-    public CompletionStage<Roster.@Nullable Slice> findChanged(int key, long version, int limit) {
-        return submit(key, new TaskCommand.FindChanged(version, limit));
+    /** Asks the rosters at other centers, which do not answer a center that they have removed. */
+    public CompletionStage<?> askOthers() {
+        Set<Integer> others = new HashSet<>(all());
+        others.removeAll(own());
+        return others.isEmpty()
+                ? CompletableFuture.failedStage(new IllegalStateException("No other center has rosters"))
+                : sweep(others);
     }
 
     /** Creates a roster from the store, unless it exists. The roster must not be used afterwards. */
@@ -162,7 +167,8 @@ public class Rosters {
         return !stored || complete;
     }
 
-    <R> CompletionStage<Map<Integer, R>> submit(Set<Integer> keys, EntryProcessor<Integer, Roster, R> processor) {
+    public <R> CompletionStage<Map<Integer, R>> submit(
+            Set<Integer> keys, EntryProcessor<Integer, Roster, R> processor) {
         return guarded(() -> map.submitToKeys(keys, processor));
     }
 
@@ -208,7 +214,7 @@ public class Rosters {
     }
 
     /** Says where a worker lives, as far as this center knows. A local read. */
-    LocatedWorker locate(WorkerSnapshot worker) {
+    public LocatedWorker locate(WorkerSnapshot worker) {
         UUID center = ownerId(key(worker.name()));
         return new LocatedWorker(worker, center, city(center));
     }

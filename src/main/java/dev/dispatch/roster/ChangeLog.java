@@ -10,6 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,13 @@ final class ChangeLog {
     /** Whether all changes before this position are known to be saved. */
     boolean isSaved(long position) {
         return missingUntil == 0 && first <= position && position <= start();
+    }
+
+    /** Tells whether the store may lack a change of the worker with a name. */
+    Predicate<String> unsaved() {
+        return missingUntil > 0
+                ? name -> true
+                : changes.stream().map(Change::name).collect(Collectors.toSet())::contains;
     }
 
     long end() {

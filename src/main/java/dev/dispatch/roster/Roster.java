@@ -243,7 +243,7 @@ public final class Roster {
     void beginExchange(Tasks.Exchange exchange, long now) {
         expireTombstones(now);
         processed.expire(now);
-        if (exchange.isHome() && !isAt(exchange.here().centerId())) {
+        if (exchange.request() != null && !isAt(exchange.here().centerId())) {
             placements.moveTo(exchange.here(), null);
         }
     }

@@ -38,7 +38,12 @@ public record RosterSnapshot(
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record TaskColumns(
-            Task[] states, String[] orphans, Task.Attempt[] attempts, UUID[] processes, long[] exchanges) {}
+            Task[] states,
+            String[] orphans,
+            Task.Attempt[] attempts,
+            UUID[] processes,
+            long[] exchanges,
+            boolean isOutnumbered) {}
 
     /** Tombstones, the oldest first. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared

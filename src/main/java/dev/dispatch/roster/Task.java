@@ -8,14 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a roster keeps of a worker whose turns run once, besides its name and deadline. An attempt of a turn runs in one process, and the
- * roster commits its result. Partition threads never decode the state.
+ * roster commits its result. Partition threads never decode the state. Times are in epoch milliseconds.
  *
  * @param state as the application encodes it
- * @param version raised by each change, to the time of the change or beyond; the higher one wins in a merge and in the store
+ * @param version raised by each change; the higher one wins in a merge and in the store
  * @param lastDueAt the deadline of the last turn that was committed; {@link #NO_TURN} before the first
+ * @param tookMillis the duration of the last attempt that has ended
  * @param heldUntil no attempt begins before
  * @param losses how many processes in a row were lost during an attempt
- * @param failure of the present turn; null if no attempt has failed
+ * @param failure the last one; null if no attempt has ever failed
  * @param attempt the one that runs; null if none does
  */
 @SuppressWarnings("ArrayRecordComponent") // compared only by version
@@ -23,6 +24,7 @@ public record Task(
         byte[] state,
         long version,
         long lastDueAt,
+        int tookMillis,
         long heldUntil,
         boolean paused,
         int losses,
@@ -30,117 +32,107 @@ public record Task(
         @Nullable Attempt attempt) {
     public static final long NO_TURN = Long.MIN_VALUE;
 
-    /** The attempt after so many losses runs alone, and is the last one until somebody resumes the worker. */
-    public static final int SUSPICIOUS_LOSSES = 2;
+    /** The attempt after so many losses is the last one until somebody resumes the worker. */
+    private static final int SUSPICIOUS_LOSSES = 2;
 
+    /** Lost processes can start again meanwhile. */
     private static final long HOLD_AFTER_LOSSES_MILLIS = 10_000;
-    private static final int NUMBERS_BETWEEN_MERGES = 1_024;
-    private static final Comparator<Task> ORDER = Comparator.comparingLong(Task::version)
+
+    static final Comparator<Task> ORDER = Comparator.comparingLong(Task::version)
             .thenComparingLong(task -> task.attempt == null ? 0 : task.attempt.token())
-            .thenComparing(Task::state, Arrays::compare);
+            .thenComparing(Task::state, Arrays::compare)
+            .thenComparing(Task::paused);
 
     public static final StateType<Task> TYPE = StateType.ofObjects(
-            Task.class,
-            Map.of(
-                    "failures",
-                    task -> task.failure == null ? 0 : task.failure.attempts(),
-                    "paused",
-                    task -> task.paused ? 1 : 0));
+            Task.class, Map.of("failures", Task::failedAttempts, "paused", task -> task.paused ? 1 : 0));
 
     /**
      * The failed attempts of a turn.
      *
-     * @param dueAt the deadline of the turn, before that of its retries; in epoch milliseconds, as is {@code since}
+     * @param attempts 0 once the turn is over
+     * @param dueAt the deadline of the turn, before that of its retries
      * @param since when the first one failed
+     * @param at when the last one failed
      * @param message of the last one
      */
-    public record Failure(int attempts, long dueAt, long since, String message) {}
+    public record Failure(int attempts, long dueAt, long since, long at, String message) {}
 
     /**
      * A running attempt.
      *
      * @param token unique; only its result is committed
      * @param process where it runs
-     * @param dueAt its deadline, in epoch milliseconds
+     * @param since when the process got it
      */
-    public record Attempt(long token, UUID process, long dueAt) {}
+    public record Attempt(long token, UUID process, long dueAt, long since) {}
 
     /** A new task. */
     public Task(byte[] state, long now) {
-        this(state, now, NO_TURN, 0, false, 0, null, null);
+        this(state, now, NO_TURN, 0, 0, false, 0, null, null);
     }
 
-    /** The deadline of the turn to which an attempt belongs. */
-    public long turnDueAt(Attempt running) {
-        return failure == null ? running.dueAt() : failure.dueAt();
+    /** How many attempts of the present turn have failed. */
+    public int failedAttempts() {
+        return failure == null ? 0 : failure.attempts();
     }
 
-    Task begun(Attempt next) {
-        return new Task(state, version, lastDueAt, heldUntil, paused, losses, failure, next);
+    public boolean isFailing() {
+        return failedAttempts() > 0;
     }
 
-    /** Forgets an attempt that has not begun. */
-    Task released() {
-        return new Task(state, version, lastDueAt, heldUntil, paused, losses, failure, null);
+    /** Whether its turn may be the reason that processes have ended. A process runs one such turn at a time. */
+    public boolean isSuspect() {
+        return losses >= SUSPICIOUS_LOSSES;
+    }
+
+    /** The deadline of the present turn; {@code dueAt} is that of its next or running attempt. */
+    public long turnDueAt(long dueAt) {
+        return failure != null && isFailing() ? failure.dueAt() : dueAt;
+    }
+
+    /** With null, forgets an attempt that has not begun. */
+    Task running(@Nullable Attempt next) {
+        return new Task(state, version, lastDueAt, tookMillis, heldUntil, paused, losses, failure, next);
     }
 
     Task held(long until) {
-        return new Task(state, version, lastDueAt, until, paused, losses, failure, attempt);
+        return new Task(state, version, lastDueAt, tookMillis, until, paused, losses, failure, attempt);
     }
 
     /** The process has ended during the attempt, perhaps because of it. */
-    Task lost(Attempt ended, long now) {
+    Task lost(Attempt ended, long now, long nextVersion) {
         int lost = losses + 1;
-        long until = lost < SUSPICIOUS_LOSSES ? heldUntil : now + HOLD_AFTER_LOSSES_MILLIS;
-        Failure cause = lost <= SUSPICIOUS_LOSSES
-                ? failure
-                : new Failure(
-                        lost,
-                        turnDueAt(ended),
-                        now,
-                        "Paused, as %d processes in a row ended during this turn".formatted(lost));
-        return new Task(state, next(now), lastDueAt, until, paused || lost > SUSPICIOUS_LOSSES, lost, cause, null);
+        long until = lost == SUSPICIOUS_LOSSES ? now + HOLD_AFTER_LOSSES_MILLIS : heldUntil;
+        Failure cause = isSuspect()
+                ? failure(ended, now, "Paused, as %d processes in a row ended during this turn".formatted(lost))
+                : failure;
+        return new Task(state, nextVersion, lastDueAt, tookMillis, until, paused || isSuspect(), lost, cause, null);
     }
 
-    Task committed(byte[] nextState, Attempt ended, long now) {
-        return new Task(nextState, next(now), turnDueAt(ended), heldUntil, paused, 0, null, null);
+    Task committed(byte[] nextState, Attempt ended, int took, long nextVersion) {
+        return new Task(nextState, nextVersion, turnDueAt(ended.dueAt()), took, heldUntil, paused, 0, past(), null);
     }
 
-    Task failed(String message, Attempt ended, long now) {
-        Failure next = failure == null
-                ? new Failure(1, ended.dueAt(), now, message)
-                : new Failure(failure.attempts() + 1, failure.dueAt(), failure.since(), message);
-        return new Task(state, next(now), lastDueAt, heldUntil, paused, 0, next, null);
+    Task failed(String message, Attempt ended, int took, long now, long nextVersion) {
+        return new Task(state, nextVersion, lastDueAt, took, heldUntil, paused, 0, failure(ended, now, message), null);
     }
 
-    Task updated(byte[] nextState, long now) {
-        return new Task(nextState, next(now), lastDueAt, 0, paused, losses, null, null);
+    Task updated(byte[] nextState, long nextVersion) {
+        return new Task(nextState, nextVersion, lastDueAt, tookMillis, 0, paused, losses, past(), null);
     }
 
-    Task paused(boolean nowPaused, long now) {
-        return new Task(state, next(now), lastDueAt, 0, nowPaused, 0, failure, attempt);
+    Task steered(boolean nowPaused, long nextVersion) {
+        return new Task(state, nextVersion, lastDueAt, tookMillis, 0, nowPaused, 0, failure, attempt);
     }
 
-    private long next(long now) {
-        return Math.max(now, version + 1);
+    private Failure failure(Attempt ended, long now, String message) {
+        long since = failure != null && isFailing() ? failure.since() : now;
+        return new Failure(failedAttempts() + 1, turnDueAt(ended.dueAt()), since, now, message);
     }
 
-    boolean isBehind(Task other) {
-        return ORDER.compare(this, other) < 0;
-    }
-
-    /** The number of the turn after another one. */
-    static int numberAfter(int turn) {
-        int next = turn + 1;
-        return next % NUMBERS_BETWEEN_MERGES == 0 ? next + 1 : next;
-    }
-
-    /**
-     * The number of the next turn after a merge: one that neither side has used, as the id of a turn must not stand for two. Merging again
-     * changes nothing.
-     */
-    static int numberAfterMerge(int one, int other) {
-        int last = Math.max(one, other);
-        return (last + NUMBERS_BETWEEN_MERGES - 1) / NUMBERS_BETWEEN_MERGES * NUMBERS_BETWEEN_MERGES;
+    private @Nullable Failure past() {
+        return failure != null && isFailing()
+                ? new Failure(0, failure.dueAt(), failure.since(), failure.at(), failure.message())
+                : failure;
     }
 }

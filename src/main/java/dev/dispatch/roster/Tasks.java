@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -25,40 +26,54 @@ import org.jspecify.annotations.Nullable;
  * at a time, also across workers of the same name.
  */
 public final class Tasks {
-    private static final long ORPHAN_CHECK_MILLIS = 100;
+    /** How soon a worker is looked at again that waits for a namesake, another suspect or the store. */
+    private static final long RECHECK_MILLIS = 50;
+
     private static final long HOLD_MILLIS = 1_000;
+
+    /** Of the turns that a worker takes within this time, the store gets only the last one. */
+    public static final long MERGED_TURNS_MILLIS = 30_000;
 
     private final Roster roster;
     private final WorkerColumns workers;
 
     /** The running attempts of workers that were terminated, by name. */
-    final Map<String, Attempt> orphans = new TreeMap<>();
+    private final Map<String, Attempt> orphans = new TreeMap<>();
+
+    /** The first token of the latest exchange, by process. An earlier one can arrive later, and must change nothing. */
+    private final Map<UUID, Long> exchanges = new TreeMap<>();
+
+    /** As the latest {@link Request} said. */
+    private boolean isOutnumbered;
 
     /**
-     * What a process tells the roster, in return for due turns.
+     * What a process tells the roster.
      *
      * @param here the center of the process, now
-     * @param isHome whether the roster lives there; a former home only delivers its last results
-     * @param processes those of the cluster; attempts at others are lost
-     * @param limit how many turns the process can take
+     * @param request null if the roster does not live there: a former home only delivers its last results
      * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
      * @param running the tokens of attempts without a result yet
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record Exchange(
-            Placement here,
-            boolean isHome,
-            UUID process,
-            Set<UUID> processes,
-            int limit,
-            long firstToken,
-            Results results,
-            long[] running) {
+            Placement here, UUID process, @Nullable Request request, long firstToken, Results results, long[] running) {
         /** The same from a former home. */
         public Exchange fromElsewhere() {
-            return new Exchange(here, false, process, processes, 0, firstToken, results, running);
+            return new Exchange(here, process, null, firstToken, results, running);
         }
     }
+
+    /**
+     * The home of a roster asks for due turns.
+     *
+     * @param processes those of the cluster; attempts at others are lost
+     * @param isOutnumbered whether the home may be on the smaller side of a split
+     * @param limit how many turns it can take
+     * @param takesSuspect whether one of them may be {@linkplain Task#isSuspect suspect}
+     * @param awaitsStore whether a turn begins only when the store has the state before it
+     */
+    public record Request(
+            Set<UUID> processes, boolean isOutnumbered, int limit, boolean takesSuspect, boolean awaitsStore) {}
 
     /**
      * How an attempt has ended, or how a new worker begins.
@@ -67,10 +82,21 @@ public final class Tasks {
      * @param nextTurnAt when the next turn or attempt is due, in epoch milliseconds; {@link Roster#NEVER} if none is
      * @param failure why the attempt failed; empty if it did not
      * @param finished whether the worker ends
+     * @param tookMillis the duration of the attempt
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record Result(
-            String name, long token, byte @Nullable [] state, long nextTurnAt, String failure, boolean finished) {
+            String name,
+            long token,
+            byte @Nullable [] state,
+            long nextTurnAt,
+            String failure,
+            boolean finished,
+            int tookMillis) {
+        public static Result ofNew(String name, byte[] state, long firstTurnAt) {
+            return new Result(name, 0, state, firstTurnAt, "", false, 0);
+        }
+
         public boolean isFailure() {
             return state == null && !finished;
         }
@@ -84,7 +110,13 @@ public final class Tasks {
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record Results(
-            String[] names, long[] tokens, long[] nextTurnAt, String[] failures, int[] lengths, byte[] states) {
+            String[] names,
+            long[] tokens,
+            long[] nextTurnAt,
+            String[] failures,
+            int[] tookMillis,
+            int[] lengths,
+            byte[] states) {
         private static final int FAILED = -1;
         private static final int FINISHED = -2;
 
@@ -96,6 +128,7 @@ public final class Tasks {
                     results.stream().mapToLong(Result::token).toArray(),
                     results.stream().mapToLong(Result::nextTurnAt).toArray(),
                     results.stream().map(Result::failure).toArray(String[]::new),
+                    results.stream().mapToInt(Result::tookMillis).toArray(),
                     results.stream().mapToInt(Results::length).toArray(),
                     states.toByteArray());
         }
@@ -110,8 +143,8 @@ public final class Tasks {
                 int start = end;
                 end += Math.max(0, lengths[i]);
                 byte[] state = lengths[i] < 0 ? null : Arrays.copyOfRange(states, start, end);
-                action.accept(
-                        new Result(names[i], tokens[i], state, nextTurnAt[i], failures[i], lengths[i] == FINISHED));
+                action.accept(new Result(
+                        names[i], tokens[i], state, nextTurnAt[i], failures[i], lengths[i] == FINISHED, tookMillis[i]));
             }
         }
     }
@@ -122,12 +155,23 @@ public final class Tasks {
      * @param due the workers whose turns the process must run now, with their {@link Task#attempt}
      * @param revoked the running attempts whose results will be refused
      * @param nextTurnAt when the next turn is due that no process has yet
+     * @param hasSuspect whether the turn of a suspect is due that no process has yet
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Answer(List<WorkerSnapshot> due, long[] revoked, long nextTurnAt) {}
+    public record Answer(List<WorkerSnapshot> due, long[] revoked, long nextTurnAt, boolean hasSuspect) {
+        public Answer(long[] revoked) {
+            this(List.of(), revoked, Roster.NEVER, false);
+        }
+    }
 
-    /** The first token of the latest exchange, by process. An earlier one can arrive later, and must change nothing. */
-    private final Map<UUID, Long> exchanges = new TreeMap<>();
+    /** A number of workers, and how many of them are failing and paused. */
+    public record Count(long workers, long failing, long paused) {
+        public static final Count NONE = new Count(0, 0, 0);
+
+        public Count plus(Count other) {
+            return new Count(workers + other.workers, failing + other.failing, paused + other.paused);
+        }
+    }
 
     Tasks(Roster roster) {
         this.roster = roster;
@@ -154,10 +198,12 @@ public final class Tasks {
                 orphans.keySet().toArray(String[]::new),
                 orphans.values().toArray(Attempt[]::new),
                 exchanges.keySet().toArray(UUID[]::new),
-                exchanges.values().stream().mapToLong(Long::longValue).toArray());
+                exchanges.values().stream().mapToLong(Long::longValue).toArray(),
+                isOutnumbered);
     }
 
     void load(TaskColumns columns) {
+        isOutnumbered = columns.isOutnumbered();
         workers.tasks = columns.states();
         for (int i = 0; i < columns.orphans().length; i++) {
             orphans.put(columns.orphans()[i], columns.attempts()[i]);
@@ -189,10 +235,20 @@ public final class Tasks {
         });
     }
 
-    /** What came of a change of a worker. */
+    public Count count() {
+        long failing = 0;
+        long paused = 0;
+        for (int slot = 0; slot < workers.size(); slot++) {
+            failing += workers.tasks[slot].isFailing() ? 1 : 0;
+            paused += workers.tasks[slot].paused() ? 1 : 0;
+        }
+        return new Count(workers.size(), failing, paused);
+    }
+
+    /** What came of a change of a worker. Unless it is made, the next attempt waits for a second, so that a retry can come first. */
     public enum Update {
         MADE,
-        /** An attempt of its turn runs. The next one waits for a second, so that the update can come first. */
+        /** An attempt of its turn runs. */
         BUSY,
         /** The worker is gone, or has changed since it was read. */
         OUTDATED
@@ -201,40 +257,25 @@ public final class Tasks {
     /**
      * Replaces the state of a worker between two turns. A repeated command changes nothing and returns the same.
      *
-     * @param version of the task that was read
+     * @param enlistedAt of the worker that was read, as is {@code version}
      */
-    public Update update(UUID command, String name, long version, byte[] state, long nextTurnAt, long now) {
+    public Update update(
+            UUID command, String name, long enlistedAt, long version, byte[] state, long nextTurnAt, long now) {
         if (roster.processed.answerTo(command, now) != null) {
             return Update.MADE;
         }
         int slot = workers.find(name);
-        if (slot == NameIndex.ABSENT || workers.tasks[slot].version() != version) {
+        if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
             return Update.OUTDATED;
         }
         Task task = workers.tasks[slot];
-        if (task.attempt() != null) {
+        if (task.attempt() != null || task.version() != version) {
             workers.tasks[slot] = task.held(now + HOLD_MILLIS);
-            return Update.BUSY;
+            return task.attempt() != null ? Update.BUSY : Update.OUTDATED;
         }
-        change(slot, task.updated(state, now), nextTurnAt);
+        change(slot, task.updated(state, nextVersion(task, now)), nextTurnAt, true);
         roster.processed.record(command, 1, now);
         return Update.MADE;
-    }
-
-    /** The workers that have changed since a version, in order of their versions; at least so many, if there are. */
-    public Roster.Slice changedSince(long version, int limit) {
-        long[] versions = IntStream.range(0, workers.size())
-                .mapToLong(slot -> workers.tasks[slot].version())
-                .filter(each -> each > version)
-                .sorted()
-                .toArray();
-        long last = versions.length <= limit ? Long.MAX_VALUE : versions[limit - 1];
-        List<WorkerSnapshot> changed = IntStream.range(0, workers.size())
-                .filter(slot -> workers.tasks[slot].version() > version && workers.tasks[slot].version() <= last)
-                .mapToObj(workers::saved)
-                .sorted(Comparator.comparingLong(worker -> ((Task) worker.state()).version()))
-                .toList();
-        return new Roster.Slice(versions.length, 0, changed);
     }
 
     /** How somebody intervenes in the turns of workers. */
@@ -245,29 +286,43 @@ public final class Tasks {
         RESUME
     }
 
-    /** Steers the selected workers, and returns how many. */
-    public int steer(WorkerSelection selection, Steering steering, long now) {
+    /** Steers the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
+    public int steer(UUID command, WorkerSelection selection, Steering steering, long now) {
+        Integer answer = roster.processed.answerTo(command, now);
+        if (answer != null) {
+            return answer;
+        }
         int steered = 0;
         for (int slot : selection.slots(workers)) {
             Task task = workers.tasks[slot];
-            if (steering != Steering.RUN) {
-                change(slot, task.paused(steering == Steering.PAUSE, now), workers.nextTurnAt[slot]);
-            } else if (!task.paused()) {
-                Attempt attempt = task.attempt();
-                // Another time than that of the running turn tells that one more is wanted
-                change(slot, task.paused(false, now), attempt == null ? now : attempt.dueAt() - 1);
-            } else {
-                continue;
+            long next = workers.nextTurnAt[slot];
+            if (steering == Steering.RUN) {
+                if (task.paused()) {
+                    continue;
+                }
+                // Another time than that of the running attempt tells that one more is wanted
+                next = task.attempt() == null
+                        ? Math.min(next, now)
+                        : task.attempt().dueAt() - 1;
             }
+            change(slot, task.steered(steering == Steering.PAUSE, nextVersion(task, now)), next, true);
             steered++;
         }
-        return steered;
+        return roster.processed.record(command, steered, now);
     }
 
-    private void change(int slot, Task task, long nextTurnAt) {
+    /**
+     * A version is the time of its change, but the smaller side of a split only counts on. So its state wins a merge only if the larger side
+     * has not changed the worker.
+     */
+    private long nextVersion(Task task, long now) {
+        return isOutnumbered ? task.version() + 1 : Math.max(now, task.version() + 1);
+    }
+
+    private void change(int slot, Task task, long nextTurnAt, boolean isToBeSaved) {
         workers.tasks[slot] = task;
         workers.nextTurnAt[slot] = nextTurnAt;
-        if (roster.changes != null) {
+        if (isToBeSaved && roster.changes != null) {
             roster.changes.add(workers.name[slot], null, workers.size());
         }
     }
@@ -275,49 +330,62 @@ public final class Tasks {
     /** Ends attempts and begins others. */
     public Answer exchange(Exchange exchange) {
         if (exchanges.getOrDefault(exchange.process(), Long.MIN_VALUE) >= exchange.firstToken()) {
-            return new Answer(List.of(), new long[0], Roster.NEVER);
+            return new Answer(new long[0]);
         }
-        if (exchange.isHome()) {
-            exchanges.keySet().retainAll(exchange.processes());
+        Request request = exchange.request();
+        if (request != null) {
+            exchanges.keySet().retainAll(request.processes());
+            isOutnumbered = request.isOutnumbered();
         }
         exchanges.put(exchange.process(), exchange.firstToken());
         long now = exchange.here().since().toEpochMilli();
         roster.beginExchange(exchange, now);
-        exchange.results().forEach(result -> end(result, now));
+        // A result from a former home is always saved: the present one may be stopping, and have saved its rest
+        exchange.results().forEach(result -> end(result, now, request == null || request.awaitsStore()));
         Set<Long> running = Arrays.stream(exchange.running()).boxed().collect(Collectors.toCollection(HashSet::new));
         orphans.values().removeIf(attempt -> isOver(attempt, exchange, running));
+        Predicate<String> isUnsaved = request != null && request.awaitsStore() && roster.changes != null
+                ? roster.changes.unsaved()
+                : name -> false;
 
         int[] ready = new int[workers.size()];
         int count = 0;
         long next = Roster.NEVER;
+        int suspects = 0;
         for (int slot = 0; slot < ready.length; slot++) {
             long begin = workers.nextTurnAt[slot];
             if (begin <= now) {
                 begin = settle(slot, exchange, running, now);
             }
-            if (begin <= now) {
-                ready[count++] = slot;
-            } else {
+            if (begin > now) {
                 next = Math.min(next, begin);
+            } else if (request == null
+                    || isUnsaved.test(workers.name[slot])
+                    || (!orphans.isEmpty() && orphans.containsKey(workers.name[slot]))
+                    || (workers.tasks[slot].isSuspect() && (++suspects > 1 || !request.takesSuspect()))) {
+                next = Math.min(next, now + RECHECK_MILLIS);
+            } else {
+                ready[count++] = slot;
             }
         }
-        IntStream first = Arrays.stream(ready, 0, count);
-        if (count > exchange.limit()) {
-            int[] sorted = first.boxed()
+        int limit = request == null ? 0 : request.limit();
+        if (count > limit) {
+            ready = Arrays.stream(ready, 0, count)
+                    .boxed()
                     .sorted(Comparator.comparingLong(slot -> workers.nextTurnAt[slot]))
                     .mapToInt(Integer::intValue)
                     .toArray();
-            first = Arrays.stream(sorted, 0, exchange.limit());
-            next = workers.nextTurnAt[sorted[exchange.limit()]];
+            next = workers.nextTurnAt[ready[limit]];
+            count = limit;
         }
         List<WorkerSnapshot> due = new ArrayList<>(count);
-        first.forEach(slot -> {
-            Attempt attempt =
-                    new Attempt(exchange.firstToken() + due.size(), exchange.process(), workers.nextTurnAt[slot]);
-            workers.tasks[slot] = workers.tasks[slot].begun(attempt);
+        for (int place = 0; place < count; place++) {
+            int slot = ready[place];
+            workers.tasks[slot] = workers.tasks[slot].running(
+                    new Attempt(exchange.firstToken() + place, exchange.process(), workers.nextTurnAt[slot], now));
             due.add(workers.saved(slot));
-        });
-        return new Answer(due, revoked(running), next);
+        }
+        return new Answer(due, revoked(running), next, suspects > 0);
     }
 
     /** Those of the running attempts that belong to no worker. */
@@ -339,32 +407,25 @@ public final class Tasks {
     private long settle(int slot, Exchange exchange, Set<Long> running, long now) {
         Task task = workers.tasks[slot];
         Attempt attempt = task.attempt();
-        if (attempt != null) {
-            if (!isOver(attempt, exchange, running)) {
-                running.remove(attempt.token());
-                return Roster.NEVER;
-            }
-            // In this process, it has never begun: an answer was lost
-            task = attempt.process().equals(exchange.process()) ? task.released() : task.lost(attempt, now);
-            workers.tasks[slot] = task;
+        if (attempt != null && !isOver(attempt, exchange, running)) {
+            running.remove(attempt.token());
+        } else if (attempt != null && attempt.process().equals(exchange.process())) {
+            change(slot, task.running(null), attempt.dueAt(), false); // an answer was lost, or the process stops
+        } else if (attempt != null) {
+            change(slot, task.lost(attempt, now, nextVersion(task, now)), attempt.dueAt(), task.isSuspect());
         }
-        if (task.paused()) {
-            return Roster.NEVER;
-        }
-        return !orphans.isEmpty() && orphans.containsKey(workers.name[slot])
-                ? now + ORPHAN_CHECK_MILLIS
-                : task.heldUntil();
+        return dueAt(slot);
     }
 
     private static boolean isOver(Attempt attempt, Exchange exchange, Set<Long> running) {
         return attempt.process().equals(exchange.process())
                 ? !running.contains(attempt.token())
                 // another center than the home may not know the latest ones
-                : exchange.isHome() && !exchange.processes().contains(attempt.process());
+                : exchange.request() != null && !exchange.request().processes().contains(attempt.process());
     }
 
     /** Commits the result of an attempt, unless it is not the present one of the worker. */
-    private void end(Result result, long now) {
+    private void end(Result result, long now, boolean isToBeSaved) {
         int slot = workers.find(result.name());
         Task task = slot == NameIndex.ABSENT ? null : workers.tasks[slot];
         Attempt attempt = task == null ? null : task.attempt();
@@ -376,13 +437,18 @@ public final class Tasks {
             return;
         }
         byte[] state = result.state();
-        if (state != null) {
-            workers.turns[slot] = Task.numberAfter(workers.turns[slot]);
-        }
-        boolean wantsAnother = workers.nextTurnAt[slot] != attempt.dueAt();
-        // Not among the changes for the store, which asks for the latest versions from time to time
-        workers.tasks[slot] =
-                state == null ? task.failed(result.failure(), attempt, now) : task.committed(state, attempt, now);
-        workers.nextTurnAt[slot] = wantsAnother ? now : result.nextTurnAt();
+        long version = nextVersion(task, now);
+        Task ended = state == null
+                ? task.failed(result.failure(), attempt, result.tookMillis(), now, version)
+                : task.committed(state, attempt, result.tookMillis(), version);
+        workers.turns[slot] += state == null ? 0 : 1;
+        long next =
+                workers.nextTurnAt[slot] == attempt.dueAt() ? result.nextTurnAt() : Math.min(now, result.nextTurnAt());
+        change(slot, ended, next, isToBeSaved || task.paused() || period(slot, attempt.dueAt()) != period(slot, next));
+    }
+
+    /** Counts the periods of {@link #MERGED_TURNS_MILLIS}. Each worker has its own, which spreads the writes evenly. */
+    private long period(int slot, long time) {
+        return Math.floorDiv(time - Math.floorMod(workers.seed[slot], MERGED_TURNS_MILLIS), MERGED_TURNS_MILLIS);
     }
 }

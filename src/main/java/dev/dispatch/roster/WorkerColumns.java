@@ -158,7 +158,7 @@ final class WorkerColumns {
             return enlistedAt[slot] < other.enlistedAt[otherSlot];
         }
         if (ofTasks) {
-            return tasks[slot].isBehind(other.tasks[otherSlot]);
+            return Task.ORDER.compare(tasks[slot], other.tasks[otherSlot]) < 0;
         }
         if (turns[slot] != other.turns[otherSlot]) {
             return turns[slot] < other.turns[otherSlot];
@@ -169,15 +169,13 @@ final class WorkerColumns {
 
     /** Keeps the later of two replicas of a worker, or of two workers of the same name. */
     void merge(int slot, WorkerColumns other, int otherSlot) {
-        int turn = turns[slot];
-        boolean differ = enlistedAt[slot] == other.enlistedAt[otherSlot]
-                && ofTasks
-                && tasks[slot].version() != other.tasks[otherSlot].version();
+        boolean isSame = enlistedAt[slot] == other.enlistedAt[otherSlot];
+        int most = Math.max(turns[slot], other.turns[otherSlot]);
         if (isBehind(slot, other, otherSlot)) {
             copyState(other, otherSlot, slot);
         }
-        if (differ) {
-            turns[slot] = Task.numberAfterMerge(turn, other.turns[otherSlot]);
+        if (isSame) {
+            turns[slot] = most; // the id of a turn that either side has completed never returns
         }
     }
 

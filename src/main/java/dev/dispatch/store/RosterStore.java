@@ -311,7 +311,7 @@ class RosterStore {
         return Boolean.TRUE.equals(await(rosters.markSaved(key, position, true)));
     }
 
-    private static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
+    static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
         return stage.toCompletableFuture()
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -24,7 +24,7 @@ public class StoreStatus {
     private record Mark(long end, long at) {}
 
     private final Counter errors;
-    private Map<Integer, Mark> marks = new HashMap<>();
+    private Map<Object, Mark> marks = new HashMap<>();
     private volatile long unsaved;
     private volatile int rejected;
     private volatile long unsavedSince = Long.MIN_VALUE;
@@ -36,7 +36,7 @@ public class StoreStatus {
                 .description("Failed attempts to use the store")
                 .register(registry);
         Gauge.builder("dispatch.store.unsaved", this, StoreStatus::unsaved)
-                .description("Changes of heroes at this center that are not in the store yet")
+                .description("Changes of workers at this center that are not in the store yet")
                 .register(registry);
         Gauge.builder(
                         "dispatch.store.oldest.unsaved",
@@ -84,8 +84,8 @@ public class StoreStatus {
         return failure;
     }
 
-    synchronized void report(Map<Integer, UnsavedChanges> rosters, int rejectedHeroes, long now) {
-        Map<Integer, Mark> next = new HashMap<>();
+    synchronized void report(Map<?, UnsavedChanges> rosters, int rejectedHeroes, long now) {
+        Map<Object, Mark> next = new HashMap<>();
         rosters.forEach((roster, changes) -> {
             if (changes.waiting() > 0 || changes.incomplete()) {
                 Mark mark = marks.get(roster);

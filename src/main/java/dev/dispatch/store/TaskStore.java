@@ -1,96 +1,105 @@
 package dev.dispatch.store;
 
+import static dev.dispatch.store.RosterStore.await;
+
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.registry.Rosters;
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Roster.UnsavedChanges;
-import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.settings.StoreLocation;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Keeps the workers of an application when its last instance stops. What callers change is saved within a second, and what turns change
- * within half a minute, so that a worker that acts often is written seldom. A cold start takes lost turns again, under the same ids.
+ * Keeps the workers of an application when its last instance stops: loads this center's rosters, and saves their changes. Of a worker that
+ * acts often, a roster lists only one turn in {@link Tasks#MERGED_TURNS_MILLIS}; a cold start takes lost turns again, under the same ids.
  */
 public final class TaskStore {
-    private static final long CYCLE_MILLIS = 500;
-    private static final long COMMITS_MILLIS = 30_000;
-
-    /** Bounds one answer of a roster, which delays due turns. */
-    private static final int MAX_CHANGES = 2_000;
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long PAUSE_MILLIS = 400;
+    private static final long PAUSE_IF_AWAITED_MILLIS = 20;
+    private static final long BACKOFF_MILLIS = 1_000;
+    private static final long CLEANUP_MILLIS = 600_000;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(15);
     private static final Logger log = LoggerFactory.getLogger(TaskStore.class);
 
     private final TaskTable table;
-
-    /** Null if they belong to the application. */
-    private final @Nullable HikariDataSource connections;
-
+    private final Runnable disconnect;
+    private final StoreStatus status;
     private final ErrorHandler failures;
-    private final ScheduledExecutorService thread =
-            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "worker-store"));
+    private final Thread thread = new Thread(this::run, "worker-store");
     private Map<String, Rosters> kinds = Map.of();
+    private long pauseMillis = PAUSE_MILLIS;
+    private long cleanedAt;
+    private boolean isOpen;
+    private volatile boolean isStopping;
 
-    /** The latest version that is saved of each roster, by kind and key; and when that was. */
-    private final Map<String, Commits> saved = new HashMap<>();
-
-    private @Nullable String failure;
-
-    private record Commits(long version, long at) {}
-
-    private TaskStore(TaskTable table, @Nullable HikariDataSource connections, TaskFailures failures) {
+    private TaskStore(TaskTable table, Runnable disconnect, TaskFailures failures) {
         this.table = table;
-        this.connections = connections;
+        this.disconnect = disconnect;
+        this.status = new StoreStatus(failures.registry());
         this.failures = failures.of("store");
+        thread.setDaemon(true);
     }
 
     /**
-     * The store that the settings say; empty if there is none.
+     * Opens the store that the settings say; empty if there is none. A database that does not answer is tried again later.
      *
      * @param application has the database to use instead; null if none is
      */
-    public static Optional<TaskStore> of(
+    public static Optional<TaskStore> open(
             DispatchProperties properties, @Nullable BeanFactory application, TaskFailures failures) {
-        DispatchProperties.Store settings = properties.store();
         if (application != null) {
             DataSource source = application.getBeanProvider(DataSource.class).getIfUnique();
             if (source == null) {
                 throw new StartRefusedException("dispatch.store.type=application needs one DataSource bean");
             }
-            return Optional.of(new TaskStore(
-                    new TaskTable(source, dialect(source), "The database of the application"), null, failures));
+            // Hides the pool, whose connections a failure of the store must not close
+            TaskTable table =
+                    new TaskTable(new DelegatingDataSource(source), dialect(source), "The database of the application");
+            return Optional.of(new TaskStore(table, () -> {}, failures).opened());
         }
         return StoreLocation.of(properties).map(location -> {
-            HikariDataSource connections = StoreConfiguration.connect(location, settings);
+            HikariDataSource connections = StoreConfiguration.connect(location, properties.store());
             Dialect dialect = location.file() == null ? Dialect.POSTGRESQL : Dialect.SQLITE;
-            return new TaskStore(new TaskTable(connections, dialect, location.toString()), connections, failures);
+            return new TaskStore(new TaskTable(connections, dialect, location.toString()), connections::close, failures)
+                    .opened();
         });
+    }
+
+    private TaskStore opened() {
+        try {
+            table.open();
+        } catch (StoreException e) {
+            if (e.isPermanent()) {
+                disconnect.run();
+                throw new StartRefusedException(String.valueOf(e.getMessage()));
+            }
+            status.failed(String.valueOf(e.getMessage()));
+        }
+        return this;
     }
 
     private static Dialect dialect(DataSource source) {
@@ -110,138 +119,137 @@ public final class TaskStore {
         };
     }
 
-    /** Begins to load and save the workers of these kinds. A database that does not answer is tried again. */
-    public void start(Map<String, Rosters> rosters) {
+    /**
+     * Begins to load and save the workers of these kinds.
+     *
+     * @param isAwaited whether turns or callers wait for the store
+     */
+    public void start(Map<String, Rosters> rosters, boolean isAwaited) {
         kinds = rosters;
+        pauseMillis = isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+        thread.start();
+    }
+
+    /** Saves the rest, and disconnects. Turns must have ended. */
+    public void stop() {
+        isStopping = true;
+        LockSupport.unpark(thread);
         try {
+            thread.join(FLUSH_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (thread.isAlive()) {
+            log.error(
+                    "Could not save the last changes within {} s; they are lost unless another instance stays",
+                    FLUSH_TIMEOUT.toSeconds());
+            thread.interrupt();
+        }
+        disconnect.run(); // so that the file of SQLite is complete
+    }
+
+    private void run() {
+        while (!Thread.currentThread().isInterrupted()) {
+            boolean isLast = isStopping;
+            long pause = BACKOFF_MILLIS;
+            try {
+                if (!isOpen) {
+                    open();
+                }
+                boolean hasMore = loadAndSave();
+                status.succeeded();
+                if (isLast && !hasMore) {
+                    kinds.forEach((kind, rosters) -> rosters.own().forEach(key -> saveCopy(kind, rosters, key)));
+                    return;
+                }
+                pause = hasMore ? 0 : pauseMillis;
+            } catch (StoreException e) {
+                isOpen = false;
+                status.failed(String.valueOf(e.getMessage()));
+            } catch (RuntimeException | Error e) {
+                failures.handleError(e);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+        }
+    }
+
+    private void open() {
+        if (status.failure() != null) {
             table.open();
+        }
+        if (cleanedAt == 0) {
             table.kinds().stream()
                     .filter(kind -> !kinds.containsKey(kind))
                     .forEach(kind -> log.warn(
                             "{} has workers of {}, but this application has no such Worker bean; they wait",
                             table.place,
                             kind));
-        } catch (StoreException e) {
-            if (e.isPermanent()) {
-                throw new StartRefusedException(String.valueOf(e.getMessage()));
-            }
-            failed(e);
         }
-        var unused = thread.scheduleWithFixedDelay(() -> attempt(false), 0, CYCLE_MILLIS, TimeUnit.MILLISECONDS);
+        isOpen = true;
     }
 
-    /** Saves the rest. */
-    public void stop() {
-        try {
-            boolean complete = thread.submit((Callable<Boolean>) () -> attempt(true))
-                    .get(FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            if (!complete) {
-                log.error("Could not save the last changes; they are lost if no other instance stays");
+    /** Returns whether there is more to save. */
+    private boolean loadAndSave() {
+        long now = System.currentTimeMillis();
+        Map<String, UnsavedChanges> all = new HashMap<>();
+        List<BooleanSupplier> saves = new ArrayList<>();
+        kinds.forEach((kind, rosters) -> {
+            Set<Integer> own = rosters.own();
+            Map<Integer, UnsavedChanges> unsaved = await(rosters.findUnsaved(own, 0));
+            for (int key : own) {
+                UnsavedChanges changes = unsaved.get(key);
+                if (changes == null) {
+                    await(rosters.load(key, table.load(kind, key, now)));
+                } else if (changes.incomplete() || changes.waiting() > 0) {
+                    all.put(kind + "/" + key, changes);
+                    saves.add(() -> changes.incomplete() ? saveCopy(kind, rosters, key) : save(kind, rosters, key));
+                }
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            log.error("Could not save the last changes; they are lost if no other instance stays", e);
+        });
+        status.report(all, 0, System.nanoTime());
+        boolean hasMore = false;
+        for (BooleanSupplier save : saves) {
+            hasMore |= save.getAsBoolean();
         }
-        thread.shutdownNow();
-        if (connections != null) {
-            connections.close(); // so that the file of SQLite is complete
+        if (Math.abs(now - cleanedAt) > CLEANUP_MILLIS) {
+            kinds.forEach((kind, rosters) -> rosters.own().forEach(key -> table.deleteEnded(kind, key, now)));
+            cleanedAt = now;
         }
+        return hasMore;
     }
 
-    private boolean attempt(boolean all) {
-        try {
-            if (failure != null) {
-                table.open();
+    /** Saves the next changes of a roster, and returns whether more can follow at once. */
+    private boolean save(String kind, Rosters rosters, int key) {
+        UnsavedChanges changes =
+                await(rosters.findUnsaved(Set.of(key), TaskTable.BATCH_SIZE)).get(key);
+        if (changes == null) {
+            return false;
+        }
+        table.save(kind, key, changes.workers());
+        return Boolean.TRUE.equals(await(rosters.markSaved(key, changes.upTo(), false)))
+                && changes.upTo() < changes.end();
+    }
+
+    /** Saves all that the store may lack of a roster, also turns that the roster does not list. Returns false: no more follows. */
+    private boolean saveCopy(String kind, Rosters rosters, int key) {
+        long now = System.currentTimeMillis();
+        Roster roster = rosters.copy(key);
+        if (roster != null) {
+            UnsavedChanges changes = roster.unsaved(Integer.MAX_VALUE);
+            List<WorkerSnapshot> living = roster.living();
+            Stream<WorkerSnapshot> unlisted = living.stream()
+                    .filter(worker ->
+                            changes.incomplete() || worker.nextTurnAt() <= now + 2 * Tasks.MERGED_TURNS_MILLIS);
+            table.save(
+                    kind,
+                    key,
+                    Stream.concat(unlisted, changes.workers().stream()).toList());
+            if (changes.overflowed()) {
+                table.endMissing(
+                        kind, key, living.stream().map(WorkerSnapshot::name).collect(Collectors.toSet()), now);
             }
-            for (Map.Entry<String, Rosters> kind : kinds.entrySet()) {
-                loadAndSave(kind.getKey(), kind.getValue(), all);
-            }
-            if (failure != null) {
-                log.info("{} answers again", table.place);
-                failure = null;
-            }
-            return true;
-        } catch (StoreException e) {
-            failed(e);
-        } catch (RuntimeException | Error e) {
-            failures.handleError(e);
+            await(rosters.markSaved(key, changes.end(), changes.incomplete()));
         }
         return false;
-    }
-
-    private void failed(StoreException e) {
-        String reason = String.valueOf(e.getMessage());
-        if (!reason.equals(failure)) {
-            log.warn("{}; retrying. Unsaved changes stay in memory", reason);
-        }
-        failure = reason;
-    }
-
-    private void loadAndSave(String kind, Rosters rosters, boolean all) {
-        Set<Integer> own = rosters.own();
-        saved.keySet()
-                .removeIf(roster -> roster.startsWith(kind + "/")
-                        && !own.contains(Integer.valueOf(roster.substring(kind.length() + 1))));
-        Map<Integer, UnsavedChanges> unsaved = await(rosters.findUnsaved(own, MAX_CHANGES));
-        Set<Integer> missing = new HashSet<>(own);
-        missing.removeAll(unsaved.keySet());
-        long now = System.currentTimeMillis();
-        for (int key : missing) {
-            await(rosters.load(key, table.load(kind, key, now)));
-            saved.put(kind + "/" + key, new Commits(now - 1, now)); // later changes have a higher version
-        }
-        unsaved.forEach((key, changes) -> save(kind, rosters, key, changes, all));
-    }
-
-    private void save(String kind, Rosters rosters, int key, UnsavedChanges first, boolean all) {
-        for (UnsavedChanges changes = first; changes.upTo() > changes.from(); ) {
-            Map<String, WorkerSnapshot> latest = new HashMap<>();
-            changes.workers().forEach(worker -> latest.put(worker.name(), worker));
-            table.save(kind, key, List.copyOf(latest.values()));
-            await(rosters.markSaved(key, changes.upTo(), false));
-            long from = changes.from();
-            changes = await(rosters.findUnsaved(Set.of(key), MAX_CHANGES)).getOrDefault(key, first);
-            if (changes.from() <= from) {
-                return; // the roster lives elsewhere now
-            }
-        }
-        long now = System.currentTimeMillis();
-        String roster = kind + "/" + key;
-        // Another owner may not have saved everything, and neither may the other side of a split
-        Commits last = first.incomplete() ? null : saved.get(roster);
-        if (last == null || all || now - last.at() >= COMMITS_MILLIS) {
-            Set<String> living = new HashSet<>();
-            long version = saveCommits(kind, rosters, key, last == null ? Long.MIN_VALUE : last.version(), living);
-            if (first.overflowed()) {
-                table.endMissing(kind, key, living, now);
-            }
-            table.deleteEnded(kind, key, now);
-            saved.put(roster, new Commits(version, now));
-            if (first.incomplete()) {
-                await(rosters.markSaved(key, first.end(), true));
-            }
-        }
-    }
-
-    /** Saves the workers that have changed since a version, and returns the latest one. */
-    private long saveCommits(String kind, Rosters rosters, int key, long since, Set<String> names) {
-        long version = since;
-        while (true) {
-            Roster.Slice changed = await(rosters.findChanged(key, version, MAX_CHANGES));
-            if (changed == null || changed.workers().isEmpty()) {
-                return version;
-            }
-            List<WorkerSnapshot> workers = changed.workers();
-            table.save(kind, key, workers);
-            workers.forEach(worker -> names.add(worker.name()));
-            version = ((Task) workers.get(workers.size() - 1).state()).version();
-        }
-    }
-
-    private static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
-        return stage.toCompletableFuture()
-                .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
     }
 }

@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -19,7 +20,8 @@ final class TaskTable extends Database implements Dialect.Upsert {
     /** Older ends are not loaded: no late command or merge needs them. */
     private static final long ENDS_MILLIS = 3_600_000;
 
-    private static final int LOAD_SIZE = 5_000;
+    /** Bounds the memory of a statement to 32 MB with the largest states. */
+    static final int BATCH_SIZE = 500;
 
     /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
     private static final long POSITIONS_PER_MILLI = 1_000;
@@ -33,11 +35,13 @@ final class TaskTable extends Database implements Dialect.Upsert {
             "turn",
             "next_turn_at",
             "last_turn_at",
+            "took_millis",
             "version",
             "paused",
             "failures",
             "failed_turn_at",
             "failing_since",
+            "failed_at",
             "failure",
             "ended_at");
 
@@ -61,7 +65,7 @@ final class TaskTable extends Database implements Dialect.Upsert {
         return COLUMNS;
     }
 
-    /** A later version replaces an earlier one, and an end is final. */
+    /** A version replaces an earlier one, and after a merge an equal one. An end is final. */
     @Override
     public String sql(String source, List<String> parameters) {
         List<String> changes = COLUMNS.stream()
@@ -71,15 +75,21 @@ final class TaskTable extends Database implements Dialect.Upsert {
         return """
                 INSERT INTO dispatch_workers AS old (%s) %s (%s) ON CONFLICT (kind, roster, name) DO UPDATE SET %s \
                 WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at \
-                AND old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR excluded.version > old.version)""".formatted(
+                AND old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR excluded.version >= old.version)""".formatted(
                         String.join(", ", COLUMNS), source, String.join(", ", parameters), String.join(", ", changes));
     }
 
-    /** Saves workers with distinct names. Late and repeated calls are harmless. */
+    /** Saves the last of these workers of each name. Late and repeated calls are harmless. */
     void save(String kind, int roster, List<WorkerSnapshot> workers) {
-        List<@Nullable Object[]> rows =
-                workers.stream().map(worker -> row(kind, roster, worker)).toList();
-        if (!rows.isEmpty()) {
+        Map<String, WorkerSnapshot> latest = new TreeMap<>(); // in one order, so that two centers cannot deadlock
+        workers.forEach(worker ->
+                latest.merge(worker.name(), worker, (old, next) -> next.enlistedAt() < old.enlistedAt() ? old : next));
+        List<WorkerSnapshot> distinct = List.copyOf(latest.values());
+        for (int from = 0; from < distinct.size(); from += BATCH_SIZE) {
+            List<@Nullable Object[]> rows =
+                    distinct.subList(from, Math.min(distinct.size(), from + BATCH_SIZE)).stream()
+                            .map(worker -> row(kind, roster, worker))
+                            .toList();
             write(jdbc -> {
                 dialect.save(jdbc, this, rows);
                 return rows;
@@ -99,11 +109,13 @@ final class TaskTable extends Database implements Dialect.Upsert {
             worker.turns(),
             worker.nextTurnAt() == Roster.NEVER ? null : worker.nextTurnAt(),
             task.lastDueAt() == Task.NO_TURN ? null : task.lastDueAt(),
+            task.tookMillis(),
             task.version(),
             task.paused() ? 1 : 0,
-            failure == null ? 0 : failure.attempts(),
+            task.failedAttempts(),
             failure == null ? null : failure.dueAt(),
             failure == null ? null : failure.since(),
+            failure == null ? null : failure.at(),
             failure == null ? null : failure.message(),
             worker.lives() ? null : worker.endedAt()
         };
@@ -117,7 +129,7 @@ final class TaskTable extends Database implements Dialect.Upsert {
             String last = page.isEmpty() ? "" : page.get(page.size() - 1).name();
             page = read(jdbc -> load(jdbc, kind, roster, last, now - ENDS_MILLIS));
             page.forEach(loaded::restore);
-        } while (page.size() == LOAD_SIZE);
+        } while (page.size() == BATCH_SIZE);
         return loaded;
     }
 
@@ -131,18 +143,19 @@ final class TaskTable extends Database implements Dialect.Upsert {
                 roster,
                 last,
                 endedAfter,
-                LOAD_SIZE);
+                BATCH_SIZE);
     }
 
     private static WorkerSnapshot read(ResultSet row) throws SQLException {
-        int failures = row.getInt("failures");
-        Task.Failure failure = failures == 0
+        String message = row.getString("failure");
+        Task.Failure failure = message == null
                 ? null
                 : new Task.Failure(
-                        failures,
+                        row.getInt("failures"),
                         row.getLong("failed_turn_at"),
                         row.getLong("failing_since"),
-                        Objects.requireNonNullElse(row.getString("failure"), ""));
+                        row.getLong("failed_at"),
+                        message);
         long endedAt = row.getLong("ended_at");
         return new WorkerSnapshot(
                 row.getString("name"),
@@ -150,6 +163,7 @@ final class TaskTable extends Database implements Dialect.Upsert {
                         row.getString("state").getBytes(StandardCharsets.UTF_8),
                         row.getLong("version"),
                         time(row, "last_turn_at", Task.NO_TURN),
+                        row.getInt("took_millis"),
                         0,
                         row.getInt("paused") != 0,
                         0,

@@ -1,13 +1,24 @@
 package dev.dispatch.worker;
 
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MergePolicyConfig;
+import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.cluster.member.CompactType;
+import dev.dispatch.cluster.member.MemberConfig;
 import dev.dispatch.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.registry.protocol.ProtocolTypes;
 import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import dev.dispatch.settings.DispatchProperties;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
@@ -16,6 +27,8 @@ import org.springframework.context.annotation.ComponentScan;
 @EnableConfigurationProperties(DispatchProperties.class)
 @ComponentScan("dev.dispatch.cluster")
 class EmbeddedCenter {
+    private static final Logger log = LoggerFactory.getLogger(EmbeddedCenter.class);
+
     @Bean
     MemberConfigCustomizer taskData(DispatchProperties properties) {
         return config -> {
@@ -26,5 +39,33 @@ class EmbeddedCenter {
                     .setMergePolicyConfig(new MergePolicyConfig(RegistryMergePolicy.class.getName(), 1)));
             CompactType.register(config, ProtocolTypes.ofTasks());
         };
+    }
+
+    /** Warns of each other instance that lacks a kind of this one. */
+    @Bean
+    SmartInitializingSingleton kindCheck(HazelcastInstance hazelcast) {
+        Cluster cluster = hazelcast.getCluster();
+        Consumer<Member> check = other -> kinds(cluster.getLocalMember()).stream()
+                .filter(kind -> !kinds(other).contains(kind))
+                .forEach(kind -> log.warn(
+                        "The instance at {} has no Worker bean {}; its share of these workers waits until it stops",
+                        other.getAddress(),
+                        kind));
+        return () -> {
+            cluster.addMembershipListener(new MembershipAdapter() {
+                @Override
+                public void memberAdded(MembershipEvent event) {
+                    check.accept(event.getMember());
+                }
+            });
+            cluster.getMembers().forEach(check);
+        };
+    }
+
+    private static List<String> kinds(Member member) {
+        return member.getAttributes()
+                .getOrDefault(MemberConfig.KINDS, "")
+                .lines()
+                .toList();
     }
 }

@@ -8,11 +8,11 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.distribution.TimeWindowMax;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The meters of a kind at this center. Also logs failures, and turns that are late because all threads are taken. */
+/** The meters of a kind at this center. Also logs failures, and which setting makes turns late. */
 final class KindMetrics {
     private static final long LATE_MILLIS = 5_000;
     private static final long WARN_MILLIS = 60_000;
@@ -22,8 +22,9 @@ final class KindMetrics {
 
     private static final Logger log = LoggerFactory.getLogger(KindMetrics.class);
 
+    private final MeterRegistry registry;
     private final String kind;
-    private final int limit;
+    private final WorkerSettings settings;
     private final Timer completed;
     private final Timer failed;
 
@@ -31,60 +32,80 @@ final class KindMetrics {
     private final TimeWindowMax lateMillis =
             new TimeWindowMax(Clock.SYSTEM, Duration.ofSeconds(40).toMillis(), 3);
 
+    private volatile int running;
+    private long latestMillis;
     private long warnedAt;
     private long failuresSince;
     private int failures;
 
-    KindMetrics(MeterRegistry registry, String kind, int limit, AtomicInteger busyThreads) {
-        this.kind = kind;
-        this.limit = limit;
-        this.completed = turns(registry, "completed");
-        this.failed = turns(registry, "failed");
-        Gauge.builder("dispatch.workers.running", busyThreads, AtomicInteger::doubleValue)
-                .description("Threads that take turns here")
-                .tag("kind", kind)
-                .register(registry);
-        Gauge.builder("dispatch.workers.lateness.max", () -> lateMillis.poll() / 1e3)
-                .description("Maximum lateness of a turn in the last two minutes")
-                .baseUnit("seconds")
+    /** {@code workers} counts those that live here. */
+    KindMetrics(MeterRegistry registry, WorkerKind<?> kind, Supplier<Tasks.Count> workers) {
+        this.registry = registry;
+        this.kind = kind.name();
+        this.settings = kind.settings();
+        this.completed = turns("completed");
+        this.failed = turns("failed");
+        gauge("alive", "Workers that live here", () -> workers.get().workers());
+        gauge(
+                "failing",
+                "Workers here whose last attempt has failed",
+                () -> workers.get().failing());
+        gauge("paused", "Workers here that are paused", () -> workers.get().paused());
+        gauge("running", "Turns that run here", () -> running);
+        gauge(
+                "lateness.max.seconds",
+                "Greatest lateness of a turn in the last two minutes",
+                () -> lateMillis.poll() / 1e3);
+    }
+
+    private void gauge(String name, String description, Supplier<Number> value) {
+        Gauge.builder("dispatch.workers." + name, value)
+                .description(description)
                 .tag("kind", kind)
                 .register(registry);
     }
 
-    private Timer turns(MeterRegistry registry, String outcome) {
+    private Timer turns(String outcome) {
         return Timer.builder("dispatch.workers.turns")
-                .description("Turns taken here, with their duration")
+                .description("Attempts of turns that have ended here, with their duration")
                 .tags("kind", kind, "outcome", outcome)
                 .register(registry);
     }
 
+    void count(RunningTurn<?> turn, long now) {
+        Tasks.Result result = turn.result();
+        (result.isFailure() ? failed : completed).record(turn.nanos(), TimeUnit.NANOSECONDS);
+        latestMillis = Math.max(latestMillis, turn.lateness());
+        if (result.isFailure()) {
+            logFailure(turn.name(), result.failure(), now);
+        }
+    }
+
     private void logFailure(String name, String reason, long now) {
-        if (now - failuresSince > WARN_MILLIS) {
+        if (Math.abs(now - failuresSince) > WARN_MILLIS) {
             failuresSince = now;
             failures = 0;
         }
         failures++;
         if (failures <= LOGGED_FAILURES) {
-            log.warn("{} of {} failed, and is retried: {}", name, kind, reason);
+            log.warn("A turn of {} ({}) failed: {}", name, kind, reason);
         } else if (failures == LOGGED_FAILURES + 1) {
             log.warn("More turns of {} fail; the next ones are logged in a minute", kind);
         }
     }
 
-    void count(RunningTurn<?> turn, Tasks.Result result, int busyThreads, long now) {
-        (result.isFailure() ? failed : completed).record(turn.nanos(), TimeUnit.NANOSECONDS);
-        if (result.isFailure()) {
-            logFailure(turn.name(), result.failure(), now);
-        }
-        lateMillis.record((double) turn.lateness());
-        if (turn.lateness() > LATE_MILLIS && busyThreads >= limit && now - warnedAt > WARN_MILLIS) {
+    /** Expected once a second; {@code waitMillis} is how long the oldest due turn has waited for a thread. */
+    void report(int busyThreads, long waitMillis, long now) {
+        running = busyThreads;
+        long late = Math.max(latestMillis, waitMillis);
+        latestMillis = 0;
+        lateMillis.record((double) late);
+        if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && (waitMillis > 0 || settings.awaitStore())) {
             warnedAt = now;
-            log.warn(
-                    "Turns of {} are {} s late, because {} run at once; dispatch.workers.{}.limit can allow more",
-                    kind,
-                    turn.lateness() / 1_000,
-                    limit,
-                    kind);
+            String reason = waitMillis > 0
+                    ? "%d run at once; dispatch.workers.%s.limit can allow more".formatted(settings.limit(), kind)
+                    : "each waits for the store, as dispatch.workers.%s.await-store says".formatted(kind);
+            log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, reason);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.registry.LocatedWorker;
 import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.registry.protocol.RosterCommand;
 import dev.dispatch.registry.protocol.RosterQuery;
@@ -22,7 +23,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -37,8 +40,11 @@ class KindWorkers<S> implements Workers<S> {
     private static final int CHUNK_SIZE = 20_000;
 
     private static final int PAGE_SIZE = 1_000;
-    private static final Duration UPDATE_TIMEOUT = Duration.ofSeconds(10);
-    private static final long UPDATE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** An update waits for so much longer than a turn may take. */
+    private static final Duration UPDATE_PATIENCE = Duration.ofSeconds(5);
+
+    private static final long MAX_UPDATE_PAUSE_MILLIS = 200;
 
     private final WorkerKind<S> kind;
     private final RosterAccess rosters;
@@ -65,8 +71,12 @@ class KindWorkers<S> implements Workers<S> {
             String name = new WorkerName(entry.getKey()).value();
             S state = entry.getValue();
             long dueAt = kind.schedule(state).first(now, (double) place / states.size());
+            byte[] json = kind.write(state);
+            if (place == 0) {
+                var unused = kind.codec().read(json); // else each turn would fail
+            }
             chunk.computeIfAbsent(rosters.key(name), key -> new ArrayList<>())
-                    .add(new Tasks.Result(name, 0, kind.write(state), dueAt, "", false));
+                    .add(Tasks.Result.ofNew(name, json, dueAt));
             place++;
             if (place % CHUNK_SIZE == 0 || place == states.size()) {
                 Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
@@ -81,29 +91,50 @@ class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Optional<Status<S>> find(String name) {
-        return Optional.ofNullable(lookUp(name)).map(this::status);
+        return Optional.ofNullable(locate(name)).map(this::status);
     }
 
-    private @Nullable WorkerSnapshot lookUp(String name) {
+    @Nullable
+    LocatedWorker locate(String name) {
         String normalized = WorkerName.withSpaces(name);
-        WorkerLookup lookup = rosters.query(rosters.key(normalized), new RosterQuery.FindWorker(normalized));
-        return lookup == null ? null : lookup.worker();
+        WorkerLookup lookup = query(rosters.key(normalized), new RosterQuery.FindWorker(normalized));
+        return lookup == null || lookup.worker() == null ? null : rosters.locate(lookup.worker());
     }
 
-    private Status<S> status(WorkerSnapshot worker) {
+    private <R> @Nullable R query(int key, RosterQuery<R> query) {
+        return rosters.query(Set.of(key), query).get(key);
+    }
+
+    Tasks.Count count() {
+        return rosters.query(rosters.keys(), new TaskCommand.CountTasks()).values().stream()
+                .reduce(Tasks.Count.NONE, Tasks.Count::plus);
+    }
+
+    /** The longest turn. */
+    Duration timeout() {
+        return kind.settings().timeout();
+    }
+
+    private Status<S> status(LocatedWorker located) {
+        WorkerSnapshot worker = located.worker();
         Task task = (Task) worker.state();
         return new Status<>(
                 worker.name(),
                 kind.codec().read(task.state()).state(),
-                rosters.city(rosters.key(worker.name())),
+                located.center(),
                 worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 task.paused(),
-                task.failure() == null ? null : task.failure().message());
+                task.failure() == null || !task.isFailing()
+                        ? null
+                        : task.failure().message());
     }
 
     @Override
     public Stream<Status<S>> stream() {
-        return rosters.keys().stream().flatMap(this::stream).map(this::status);
+        return rosters.keys().stream()
+                .flatMap(this::stream)
+                .map(rosters::locate)
+                .map(this::status);
     }
 
     private Stream<WorkerSnapshot> stream(int key) {
@@ -118,97 +149,89 @@ class KindWorkers<S> implements Workers<S> {
     }
 
     private List<WorkerSnapshot> page(int key, WorkerQuery query) {
-        Roster.Slice page = rosters.query(key, new RosterQuery.SelectWorkers(query, PAGE_SIZE));
+        Roster.Slice page = query(key, new RosterQuery.SelectWorkers(query, PAGE_SIZE));
         return page == null ? List.of() : page.workers();
     }
 
     @Override
     public S update(String name, UnaryOperator<S> change) {
         long start = System.nanoTime();
-        while (true) {
-            WorkerSnapshot worker = lookUp(name);
-            if (worker == null) {
+        for (long pause = 1; ; pause = Math.min(2 * pause, MAX_UPDATE_PAUSE_MILLIS)) {
+            LocatedWorker located = locate(name);
+            if (located == null) {
                 throw new NoSuchElementException("There is no worker '%s' in %s".formatted(name, kind.name()));
             }
+            WorkerSnapshot worker = located.worker();
             Task task = (Task) worker.state();
             Decoded<S> before = kind.codec().read(task.state());
-            S after = change.apply(before.state());
+            S after = Objects.requireNonNull(
+                    change.apply(before.state()), "The update returned null instead of the new state");
             long now = clock.millis();
             TaskCommand.UpdateTask update = new TaskCommand.UpdateTask(
                     UUID.randomUUID(),
                     worker.name(),
+                    worker.enlistedAt(),
                     task.version(),
                     kind.write(after, before),
-                    kind.schedule(after).afterUpdate(task.lastDueAt(), now),
+                    kind.schedule(after).afterUpdate(task.lastDueAt(), task.turnDueAt(worker.nextTurnAt()), now),
                     now);
-            Tasks.Update result = Tasks.Update.values()[execute(name, update)];
+            Tasks.Update result = Tasks.Update.values()[execute(named(name), update)];
             if (result == Tasks.Update.MADE) {
                 return after;
             }
-            if (result == Tasks.Update.BUSY) {
-                awaitEndOfTurn(name, start);
+            if (result == Tasks.Update.BUSY && RunningTurn.isInTurn()) {
+                throw new IllegalStateException(
+                        "%s takes a turn, and cannot be updated from within a turn: the two could wait for each other"
+                                .formatted(name));
             }
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            if (waited.compareTo(timeout().plus(UPDATE_PATIENCE)) > 0) {
+                throw new RegistryUnavailableException(
+                        "%s was busy for %d s, and is not updated".formatted(name, waited.toSeconds()), null);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
         }
-    }
-
-    private void awaitEndOfTurn(String name, long start) {
-        if (RunningTurn.isInTurn()) {
-            throw new IllegalStateException(
-                    "%s takes a turn, and cannot be updated from within another one: two could wait for each other"
-                            .formatted(name));
-        }
-        if (System.nanoTime() - start > UPDATE_TIMEOUT.toNanos()) {
-            throw new RegistryUnavailableException(
-                    "%s has taken one turn for %d s; it is not updated".formatted(name, UPDATE_TIMEOUT.toSeconds()),
-                    null);
-        }
-        LockSupport.parkNanos(UPDATE_RETRY_NANOS);
     }
 
     @Override
     public boolean run(String name) {
-        return steer(name, Tasks.Steering.RUN);
+        return steer(named(name), Tasks.Steering.RUN) > 0;
     }
 
     @Override
     public boolean pause(String name) {
-        return steer(name, Tasks.Steering.PAUSE);
+        return steer(named(name), Tasks.Steering.PAUSE) > 0;
     }
 
     @Override
     public boolean resume(String name) {
-        return steer(name, Tasks.Steering.RESUME);
-    }
-
-    private boolean steer(String name, Tasks.Steering steering) {
-        return execute(name, new TaskCommand.SteerTasks(named(name), steering, clock.millis())) > 0;
+        return steer(named(name), Tasks.Steering.RESUME) > 0;
     }
 
     /** Steers all selected workers, and returns how many. */
     int steer(WorkerSelection selection, Tasks.Steering steering) {
-        return everywhere(new TaskCommand.SteerTasks(selection, steering, clock.millis()));
+        return execute(selection, new TaskCommand.SteerTasks(UUID.randomUUID(), selection, steering, clock.millis()));
     }
 
     /** Removes all selected workers, and returns how many. */
     int terminate(WorkerSelection selection) {
-        return everywhere(new RosterCommand.Terminate(UUID.randomUUID(), selection, clock.millis()));
+        return execute(selection, new RosterCommand.Terminate(UUID.randomUUID(), selection, clock.millis()));
     }
 
-    private int everywhere(RosterCommand<Integer> command) {
-        return sum(rosters.keys().stream().collect(Collectors.toMap(key -> key, key -> command)));
+    private int execute(WorkerSelection selection, RosterCommand<Integer> command) {
+        Stream<Integer> keys = selection.search() == null
+                ? selection.names().stream().map(rosters::key).distinct()
+                : rosters.keys().stream();
+        return sum(keys.collect(Collectors.toMap(key -> key, key -> command)));
     }
 
     @Override
     public boolean terminate(String name) {
-        return execute(name, new RosterCommand.Terminate(UUID.randomUUID(), named(name), clock.millis())) > 0;
+        return terminate(named(name)) > 0;
     }
 
     private static WorkerSelection named(String name) {
         return WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
-    }
-
-    private int execute(String name, RosterCommand<Integer> command) {
-        return sum(Map.of(rosters.key(WorkerName.withSpaces(name)), command));
     }
 
     private int sum(Map<Integer, RosterCommand<Integer>> commands) {

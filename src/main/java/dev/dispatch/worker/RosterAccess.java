@@ -1,10 +1,11 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.registry.LocatedWorker;
 import dev.dispatch.registry.protocol.RosterCommand;
 import dev.dispatch.registry.protocol.RosterQuery;
+import dev.dispatch.roster.WorkerSnapshot;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind: those of the cluster, or that of a unit test. */
 interface RosterAccess {
@@ -15,9 +16,8 @@ interface RosterAccess {
 
     <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands);
 
-    /** Null if the roster does not exist yet. */
-    <R> @Nullable R query(int key, RosterQuery<R> query);
+    /** Rosters that do not exist yet have no answer. */
+    <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query);
 
-    /** The city where the workers of a roster live. */
-    String city(int key);
+    LocatedWorker locate(WorkerSnapshot worker);
 }

@@ -22,6 +22,7 @@ final class RunningTurn<S> implements Turn {
     private static final Logger log = LoggerFactory.getLogger(RunningTurn.class);
 
     private final WorkerKind<S> kind;
+    private final int roster;
     private final WorkerSnapshot worker;
     private final Task task;
     private final Task.Attempt attempt;
@@ -31,6 +32,7 @@ final class RunningTurn<S> implements Turn {
     private @Nullable Thread thread;
     private @Nullable String interruption;
     private boolean cancelled;
+    private boolean isStuck;
     private long nanos;
 
     /** When the attempt began, in epoch milliseconds; 0 before. */
@@ -38,7 +40,8 @@ final class RunningTurn<S> implements Turn {
 
     private volatile Tasks.@Nullable Result result;
 
-    RunningTurn(WorkerKind<S> kind, WorkerSnapshot worker, InstantSource clock) {
+    RunningTurn(WorkerKind<S> kind, int roster, WorkerSnapshot worker, InstantSource clock) {
+        this.roster = roster;
         this.kind = kind;
         this.worker = worker;
         this.task = (Task) worker.state();
@@ -51,9 +54,9 @@ final class RunningTurn<S> implements Turn {
         return CURRENT.get() != null;
     }
 
-    /** How late the attempt began, in milliseconds. */
+    /** How late the attempt began, in milliseconds: since its deadline, or since the worker was enlisted, updated or resumed. */
     long lateness() {
-        return beganAt - attempt.dueAt();
+        return beganAt - Math.max(attempt.dueAt(), task.version());
     }
 
     /** How long the attempt took. */
@@ -61,24 +64,28 @@ final class RunningTurn<S> implements Turn {
         return nanos;
     }
 
-    /** Null until the attempt has ended. */
-    Tasks.@Nullable Result result() {
-        return result;
+    /** Only after the attempt has ended. */
+    Tasks.Result result() {
+        return Objects.requireNonNull(result);
+    }
+
+    /** The key of the worker's roster. */
+    int roster() {
+        return roster;
     }
 
     long token() {
         return attempt.token();
     }
 
-    /** Whether this worker may have ended other processes, so that nothing else should run beside it. */
-    boolean isSuspicious() {
-        return task.losses() >= Task.SUSPICIOUS_LOSSES;
+    boolean isSuspect() {
+        return task.isSuspect();
     }
 
-    /** Runs the attempt, and sets its result. Nothing that a worker throws gets out. */
-    void run() {
+    /** Runs the attempt and sets its result, or returns false if it was cancelled. Nothing that a worker throws gets out. */
+    boolean run() {
         if (!begin()) {
-            return;
+            return false;
         }
         Decoded<S> before = null;
         try {
@@ -93,14 +100,19 @@ final class RunningTurn<S> implements Turn {
                 long now = clock.millis();
                 long next = delay != null
                         ? now + delay.toMillis()
-                        : kind.schedule(after).afterTurn(task.turnDueAt(attempt), now);
+                        : kind.schedule(after).afterTurn(task.turnDueAt(attempt.dueAt()), now);
                 end(state, next, "");
             }
         } catch (Throwable failure) {
-            log.debug("{} of {} failed", worker.name(), kind.name(), failure); // KindMetrics warns without a trace
+            log.debug(
+                    "A turn of {} ({}) failed",
+                    worker.name(),
+                    kind.name(),
+                    failure); // KindMetrics warns without a trace
             finishes = false;
             end(null, retryAt(before), message(failure));
         }
+        return true;
     }
 
     private synchronized boolean begin() {
@@ -123,9 +135,22 @@ final class RunningTurn<S> implements Turn {
         return cancelled;
     }
 
-    /** Whether the attempt runs for longer than this. */
-    boolean isOver(Duration timeout) {
-        return beganAt > 0 && clock.millis() - beganAt > timeout.toMillis();
+    /** Interrupts an attempt that takes too long, and logs once if that does not end it. */
+    synchronized void enforceTimeout(long now) {
+        if (thread == null || now - beganAt <= kind.settings().timeout().toMillis() || isStuck) {
+            return;
+        }
+        if (interruption == null) {
+            interrupt("Interrupted after %d s, the limit of dispatch.workers.%s.timeout"
+                    .formatted((now - beganAt) / 1_000, kind.name()));
+        } else {
+            isStuck = true;
+            log.warn(
+                    "A turn of {} ({}) is stuck: the thread {} ignores its interrupt. The worker waits until that thread or this instance ends",
+                    name(),
+                    kind.name(),
+                    thread.getName());
+        }
     }
 
     private synchronized void end(byte @Nullable [] state, long nextTurnAt, String failure) {
@@ -133,15 +158,21 @@ final class RunningTurn<S> implements Turn {
         var unused = Thread.interrupted(); // meant for this turn, not for the next one in this thread
         CURRENT.remove();
         nanos = System.nanoTime() - nanos;
-        result = new Tasks.Result(worker.name(), attempt.token(), state, nextTurnAt, failure, finishes);
+        result = new Tasks.Result(worker.name(), attempt.token(), state, nextTurnAt, failure, finishes, (int)
+                Math.min(Integer.MAX_VALUE, nanos / 1_000_000));
     }
 
+    /** After a pause, or with the next turn of the schedule if that comes first. */
     private long retryAt(@Nullable Decoded<S> before) {
         long now = clock.millis();
+        long retry = now + kind.settings().retryMillis(task.failedAttempts() + 1);
         try {
-            return kind.retryAt(before, task, now);
+            return before == null
+                    ? retry
+                    : Math.min(retry, kind.schedule(before.state()).afterTurn(task.turnDueAt(attempt.dueAt()), now));
         } catch (RuntimeException | Error e) {
-            return kind.retryAt(null, task, now); // the schedule fails as well
+            log.debug("The schedule of {} ({}) failed, too", name(), kind.name(), e);
+            return retry;
         }
     }
 
@@ -151,20 +182,19 @@ final class RunningTurn<S> implements Turn {
                 : failure.getMessage() == null
                         ? failure.getClass().getName()
                         : failure.getClass().getSimpleName() + ": " + failure.getMessage();
-        String line = text.strip().replaceAll("\\s*\\R\\s*", "; ");
+        String line =
+                text.strip().replaceAll("\\s*\\R\\s*", "; ").replaceAll("\\p{Cc}", " "); // PostgreSQL refuses U+0000
         return line.length() <= MAX_MESSAGE ? line : line.substring(0, MAX_MESSAGE) + "…";
     }
 
-    /** Interrupts the attempt, now or when it begins. Returns false if it was interrupted before. */
-    synchronized boolean interrupt(String reason) {
-        boolean isFirst = interruption == null && result == null;
-        if (isFirst) {
+    /** Interrupts the attempt once, now or when it begins. */
+    synchronized void interrupt(String reason) {
+        if (interruption == null) {
             interruption = reason;
             if (thread != null) {
                 thread.interrupt();
             }
         }
-        return isFirst;
     }
 
     @Override
@@ -180,19 +210,19 @@ final class RunningTurn<S> implements Turn {
 
     @Override
     public Instant dueAt() {
-        return Instant.ofEpochMilli(task.turnDueAt(attempt));
+        return Instant.ofEpochMilli(task.turnDueAt(attempt.dueAt()));
     }
 
     @Override
     public Duration failingFor() {
-        return task.failure() == null
+        return task.failure() == null || !task.isFailing()
                 ? Duration.ZERO
                 : Duration.ofMillis(Math.max(1, clock.millis() - task.failure().since()));
     }
 
     @Override
     public void next(Duration after) {
-        delay = after;
+        delay = Objects.requireNonNull(after);
     }
 
     @Override

@@ -12,7 +12,7 @@ import org.springframework.scheduling.support.CronExpression;
 
 /** Says when turns are due. If several turns are missed, one late turn replaces them. */
 public final class Schedule {
-    private static final Schedule ONCE = new Schedule((last, now, changed) -> changed ? now : Roster.NEVER, 0);
+    private static final Schedule ONCE = new Schedule((last, now, changed) -> changed ? now : Roster.NEVER, 0, false);
 
     private static final long MIN_STEP_MILLIS = 250;
     private static final long MAX_STEP_MILLIS = 500;
@@ -30,8 +30,10 @@ public final class Schedule {
 
     private final Rule rule;
     private final long interval;
+    private final boolean isCron;
 
-    private Schedule(Rule rule, long interval) {
+    private Schedule(Rule rule, long interval, boolean isCron) {
+        this.isCron = isCron;
         this.rule = rule;
         this.interval = interval;
     }
@@ -41,15 +43,13 @@ public final class Schedule {
         return ONCE;
     }
 
-    /** One turn at this time, or at once if it is in the past. */
+    /** One turn at this time, or at once if it is in the past. None if the last turn was due at this time or later. */
     public static Schedule at(Instant time) {
         long due = time.isAfter(Instant.ofEpochMilli(Roster.NEVER)) ? Roster.NEVER : time.toEpochMilli();
-        return new Schedule((last, now, changed) -> due > last ? due : Roster.NEVER, 0);
+        return new Schedule((last, now, changed) -> due > last ? due : Roster.NEVER, 0, false);
     }
 
-    /**
-     * The first turn at once, and then one in each interval. The second turn can come half a second earlier.
-     */
+    /** The first turn at once, and then one in each interval. The second turn can come up to half a second early. */
     public static Schedule every(Duration interval) {
         long millis = interval.toMillis();
         if (millis < 1) {
@@ -66,7 +66,8 @@ public final class Schedule {
                     }
                     return changed ? now : next + ((now - next) / millis + 1) * millis;
                 },
-                millis);
+                millis,
+                false);
     }
 
     /**
@@ -75,7 +76,7 @@ public final class Schedule {
      */
     public static Schedule cron(String expression, ZoneId zone) {
         CronExpression times = CronExpression.parse(expression);
-        return new Schedule((last, now, changed) -> next(times, zone, Math.max(last, now)), 0);
+        return new Schedule((last, now, changed) -> next(times, zone, Math.max(last, now)), 0, true);
     }
 
     private static long next(CronExpression times, ZoneId zone, long after) {
@@ -103,9 +104,9 @@ public final class Schedule {
         return interval == 0 ? due : Math.max(due, roundDown(due + (long) (interval * place), interval));
     }
 
-    /** When a worker is due after an update. */
-    long afterUpdate(long lastDueAt, long now) {
-        return rule.next(lastDueAt, now, true);
+    /** When a worker is due after an update; {@code dueAt} is its deadline before. A time of cron that is overdue keeps its turn. */
+    long afterUpdate(long lastDueAt, long dueAt, long now) {
+        return rule.next(lastDueAt, isCron ? Math.min(now, dueAt - 1) : now, true);
     }
 
     /** When a worker is due after the turn with this deadline. */

@@ -1,11 +1,13 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.registry.LocatedWorker;
 import dev.dispatch.registry.protocol.RosterCommand;
 import dev.dispatch.registry.protocol.RosterQuery;
 import dev.dispatch.roster.Placement;
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
 import dev.dispatch.roster.Tasks;
+import dev.dispatch.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -14,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -63,29 +64,29 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     /** Takes all turns that are due until then, each at its deadline. */
     public void pass(Duration time) {
         long end = now.get() + time.toMillis();
-        List<Tasks.Result> results = List.of();
-        for (long next = roster.nextBeatAt(); next <= end || !results.isEmpty(); ) {
-            if (next <= end) {
-                now.set(Math.max(now.get(), next));
-            }
-            Tasks.Exchange exchange = new Tasks.Exchange(
-                    new Placement(PROCESS, "", now()),
-                    true,
-                    PROCESS,
-                    Set.of(PROCESS),
-                    Integer.MAX_VALUE,
-                    nextToken,
-                    Tasks.Results.of(results),
-                    new long[0]);
-            List<RunningTurn<S>> turns = roster.tasks().exchange(exchange).due().stream()
-                    .map(worker -> new RunningTurn<>(kind, worker, this::now))
+        for (long next = roster.nextBeatAt(); next <= end; next = roster.nextBeatAt()) {
+            now.set(Math.max(now.get(), next));
+            List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
+                    .map(worker -> new RunningTurn<>(kind, 0, worker, this::now))
                     .toList();
-            nextToken += turns.size() + 1;
             turns.forEach(RunningTurn::run);
-            results = turns.stream().map(RunningTurn::result).toList();
-            next = roster.nextBeatAt();
+            exchange(0, turns.stream().map(RunningTurn::result).toList());
         }
         now.set(end);
+    }
+
+    private Tasks.Answer exchange(int limit, List<Tasks.Result> results) {
+        Tasks.Request request = new Tasks.Request(Set.of(PROCESS), false, limit, false, false);
+        Tasks.Answer answer = roster.tasks()
+                .exchange(new Tasks.Exchange(
+                        new Placement(PROCESS, "", now()),
+                        PROCESS,
+                        request,
+                        nextToken,
+                        Tasks.Results.of(results),
+                        new long[0]));
+        nextToken += answer.due().size() + 1;
+        return answer;
     }
 
     private record SingleRoster(Roster roster) implements RosterAccess {
@@ -107,13 +108,13 @@ public final class TestWorkers<S> extends KindWorkers<S> {
         }
 
         @Override
-        public <R> @Nullable R query(int key, RosterQuery<R> query) {
-            return query.run(roster);
+        public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+            return Map.of(0, query.run(roster));
         }
 
         @Override
-        public String city(int key) {
-            return "";
+        public LocatedWorker locate(WorkerSnapshot worker) {
+            return new LocatedWorker(worker, PROCESS, "Test");
         }
     }
 }

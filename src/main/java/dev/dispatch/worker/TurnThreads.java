@@ -4,42 +4,90 @@ import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that take the turns of one kind. Short turns share a few threads, as a thread costs more than such a turn; while others wait,
- * there are more and more threads, up to the limit of the kind.
- *
- * @param idle called when a thread has no more turns
+ * The threads that take the turns of one kind. Short turns share a few threads, as a thread costs more than such a turn. While turns wait,
+ * the number of threads grows, up to the limit of the kind. Only the {@link TurnLoop} calls it.
  */
-record TurnThreads(Queue<RunningTurn<?>> waiting, AtomicInteger busy, int limit, Executor threads, Runnable idle) {
+final class TurnThreads {
+    /** If turns would wait longer, there are more threads. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** With all threads taken, turns may wait for so long, so that an exchange carries more of them. */
+    private static final double QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final int MAX_QUEUED = 2_000;
+    private static final int AVERAGED_TURNS = 64;
+
+    private final Queue<RunningTurn<?>> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<RunningTurn<?>> ended = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger busy = new AtomicInteger();
+    private final int limit;
+    private final Executor threads;
+    private final Runnable idle;
+    private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
+    private long endedAt;
+
+    /** {@code idle} is called when a thread has no more turns. */
     TurnThreads(int limit, Executor threads, Runnable idle) {
-        this(new ConcurrentLinkedQueue<>(), new AtomicInteger(), limit, threads, idle);
+        this.limit = limit;
+        this.threads = threads;
+        this.idle = idle;
     }
 
     void add(Collection<? extends RunningTurn<?>> turns) {
         waiting.addAll(turns);
-        if (busy.get() == 0) {
+        if (busy.get() == 0 && !turns.isEmpty()) {
             start(1);
         }
     }
 
-    /** Doubles the number of threads if turns wait. */
-    void grow() {
-        start(Math.min(Math.max(1, busy.get()), waiting.size()));
+    /** The next turn that has its result; null if there is none. */
+    @Nullable
+    RunningTurn<?> takeEnded(long now) {
+        RunningTurn<?> turn = ended.poll();
+        if (turn != null) {
+            endedAt = now;
+            nanosPerTurn += (turn.nanos() - nanosPerTurn) / AVERAGED_TURNS;
+        }
+        return turn;
+    }
+
+    /** Doubles the number of threads if turns would wait for long. Returns whether turns wait for threads that can be added. */
+    boolean grow(long now) {
+        int count = busy.get() < limit ? waiting.size() : 0;
+        if (count * nanosPerTurn > MAX_WAIT_NANOS
+                || TimeUnit.MILLISECONDS.toNanos(Math.abs(now - endedAt)) > MAX_WAIT_NANOS) {
+            start(Math.min(Math.max(1, busy.get()), count));
+        }
+        return count > 0;
+    }
+
+    /** How many turns may wait for a thread. */
+    int queueLength() {
+        return (int) Math.min(MAX_QUEUED, QUEUE_NANOS / nanosPerTurn);
+    }
+
+    int busy() {
+        return busy.get();
     }
 
     private void start(int count) {
         for (int i = 0; i < count && busy.get() < limit; i++) {
-            busy.incrementAndGet();
             threads.execute(this::work);
+            busy.incrementAndGet(); // only now: the system may refuse another thread
         }
     }
 
     private void work() {
         try {
             for (RunningTurn<?> turn = waiting.poll(); turn != null; turn = waiting.poll()) {
-                turn.run();
+                if (turn.run()) {
+                    ended.add(turn);
+                }
             }
         } finally {
             busy.decrementAndGet();

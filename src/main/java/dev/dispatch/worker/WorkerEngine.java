@@ -1,23 +1,29 @@
 package dev.dispatch.worker;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleService;
 import dev.dispatch.cluster.Centers;
+import dev.dispatch.cluster.FreezeDetector;
 import dev.dispatch.cluster.TaskFailures;
+import dev.dispatch.cluster.member.MemberConfig;
+import dev.dispatch.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.registry.LocatedWorker;
 import dev.dispatch.registry.RosterClient;
+import dev.dispatch.registry.Rosters;
 import dev.dispatch.registry.WorkerPager;
 import dev.dispatch.registry.protocol.RosterCommand;
 import dev.dispatch.registry.protocol.RosterQuery;
+import dev.dispatch.registry.protocol.TaskCommand;
 import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Tasks;
+import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.store.TaskStore;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,11 +32,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -47,6 +54,9 @@ final class WorkerEngine implements SmartLifecycle {
     /** How long running turns may take when the application stops. Compose kills it after 40 s. */
     private static final Duration DRAIN = Duration.ofSeconds(10);
 
+    /** Turns get this time to end after they are interrupted. */
+    private static final Duration INTERRUPTION = Duration.ofSeconds(2);
+
     private static final int IDLE_SECONDS = 30;
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
     private static final Logger log = LoggerFactory.getLogger(WorkerEngine.class);
@@ -54,7 +64,8 @@ final class WorkerEngine implements SmartLifecycle {
     private final Map<String, WorkerKind<?>> kinds = new ConcurrentHashMap<>();
     private final Map<String, KindWorkers<?>> workers = new ConcurrentSkipListMap<>();
     private final Map<String, RosterClient> clients = new ConcurrentHashMap<>();
-    private final List<TurnLoop<?>> loops = new ArrayList<>();
+    private final Map<String, WorkerPager> pagers = new ConcurrentHashMap<>();
+    private final Map<String, TurnLoop<?>> loops = new ConcurrentHashMap<>();
     private final AnnotationConfigApplicationContext center;
     private final InstantSource clock = InstantSource.system();
     private final @Nullable BeanFactory database;
@@ -71,6 +82,13 @@ final class WorkerEngine implements SmartLifecycle {
         this.center = center;
         this.database = database;
         center.register(EmbeddedCenter.class);
+        center.registerBean(
+                MemberConfigCustomizer.class,
+                () -> config -> config.getMemberAttributeConfig()
+                        .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
+                        .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
+        // Before the center gets rosters, whose turns would be late meanwhile
+        center.registerBean(SmartInitializingSingleton.class, () -> this::startKinds);
     }
 
     <S> Workers<S> add(WorkerKind<S> kind) {
@@ -88,59 +106,73 @@ final class WorkerEngine implements SmartLifecycle {
     /** Null if there is no such kind. */
     @Nullable
     WorkerPager pager(String kind) {
-        RosterClient client = clients.get(kind);
-        return client == null ? null : new WorkerPager(client.rosters(), client, Task.TYPE);
+        return pagers.get(kind);
     }
 
     @Override
     public void start() {
         try {
             center.refresh();
-            startKinds();
         } catch (RuntimeException e) {
-            center.close(); // its threads would keep the process
+            stopKinds(); // their threads would keep the process
             throw e;
         }
         running = true;
     }
 
     private void startKinds() {
-        Centers centers = center.getBean(Centers.class);
         DispatchProperties properties = center.getBean(DispatchProperties.class);
-        TaskFailures failures = center.getBean(TaskFailures.class);
-        store = TaskStore.of(properties, database, failures);
-        kinds.keySet()
-                .forEach(kind -> clients.put(
-                        kind,
-                        RosterClient.ofTasks(
-                                center.getBean(HazelcastInstance.class),
-                                centers,
-                                kind,
-                                store.isPresent(),
-                                properties,
-                                failures)));
-        store.ifPresent(opened -> opened.start(clients.entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, client -> client.getValue().rosters()))));
-        for (WorkerKind<?> kind : kinds.values()) {
-            RosterClient client = Objects.requireNonNull(clients.get(kind.name()));
-            TurnLoop<?> loop = new TurnLoop<>(
-                    kind,
-                    client.rosters(),
-                    client::isWritable,
-                    centers,
-                    clock,
-                    threads(kind),
-                    center.getBean(MeterRegistry.class),
-                    failures.of("workers-" + kind.name()));
-            loops.add(loop);
-            loop.start();
-        }
-        log.info("{} runs the workers of {}", centers.self().city(), String.join(", ", kinds.keySet()));
+        store = TaskStore.open(properties, database, center.getBean(TaskFailures.class));
+        kinds.values().forEach(kind -> start(kind, properties));
+        Map<String, Rosters> rosters = new HashMap<>();
+        clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
+        boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED
+                || kinds.values().stream().anyMatch(kind -> kind.settings().awaitStore());
+        store.ifPresent(opened -> opened.start(rosters, isAwaited));
+        log.info(
+                "{} runs the workers of {}",
+                center.getBean(Centers.class).self().city(),
+                String.join(", ", workers.keySet()));
         if (store.isEmpty()) {
             log.warn("Workers are lost when the last instance stops; dispatch.store.type=application keeps them in the "
                     + "database of the application");
         }
+    }
+
+    private void start(WorkerKind<?> kind, DispatchProperties properties) {
+        if (kind.settings().awaitStore() && store.isEmpty()) {
+            throw new StartRefusedException(
+                    "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
+                            .formatted(kind.name()));
+        }
+        HazelcastInstance hazelcast = center.getBean(HazelcastInstance.class);
+        TaskFailures failures = center.getBean(TaskFailures.class);
+        RosterClient client = RosterClient.ofTasks(
+                hazelcast, center.getBean(Centers.class), kind.name(), store.isPresent(), properties, failures);
+        clients.put(kind.name(), client);
+        pagers.put(kind.name(), new WorkerPager(client.rosters(), client, Task.TYPE));
+        TurnLoop<?> loop = new TurnLoop<>(
+                kind,
+                client,
+                new FreezeDetector(properties.cluster().failureDetection())
+                        .watch(hazelcast, client.rosters()::askOthers),
+                clock,
+                threads(kind),
+                new KindMetrics(failures.registry(), kind, () -> countOwn(client.rosters())),
+                failures.of("workers-" + kind.name()));
+        loops.put(kind.name(), loop);
+        loop.start();
+    }
+
+    private static Tasks.Count countOwn(Rosters rosters) {
+        return rosters
+                .submit(rosters.own(), new TaskCommand.CountTasks())
+                .toCompletableFuture()
+                .orTimeout(1, TimeUnit.SECONDS)
+                .join()
+                .values()
+                .stream()
+                .reduce(Tasks.Count.NONE, Tasks.Count::plus);
     }
 
     private static Executor threads(WorkerKind<?> kind) {
@@ -160,16 +192,43 @@ final class WorkerEngine implements SmartLifecycle {
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
-    /** Ends all turns, and leaves the cluster. */
+    /** Lets running turns end, interrupts the rest, saves, and leaves the cluster. Other instances repeat interrupted turns at once. */
     @Override
     public void stop() {
         running = false;
-        boolean isMember =
-                center.getBean(HazelcastInstance.class).getLifecycleService().isRunning();
-        loops.parallelStream().forEach(loop -> loop.stop(isMember ? DRAIN : Duration.ZERO));
+        loops.values().forEach(TurnLoop::drain);
+        if (!awaitDrained(DRAIN)) {
+            loops.values().forEach(TurnLoop::interruptTurns);
+            if (!awaitDrained(INTERRUPTION)) {
+                log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
+            }
+        }
+        stopKinds();
+        center.close();
+    }
+
+    private boolean awaitDrained(Duration patience) {
+        LifecycleService member = center.getBean(HazelcastInstance.class).getLifecycleService();
+        long start = System.nanoTime();
+        while (!loops.values().stream().allMatch(TurnLoop::isDrained)) {
+            if (!member.isRunning() || System.nanoTime() - start > patience.toNanos()) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+        return true;
+    }
+
+    private void stopKinds() {
+        loops.values().forEach(TurnLoop::stop);
         store.ifPresent(TaskStore::stop);
         clients.values().forEach(RosterClient::close);
-        center.close();
+    }
+
+    /** Spring's tests pause the contexts that they cache, but a center cannot start twice. */
+    @Override
+    public boolean isPauseable() {
+        return false;
     }
 
     @Override
@@ -215,13 +274,13 @@ final class WorkerEngine implements SmartLifecycle {
         }
 
         @Override
-        public <R> @Nullable R query(int key, RosterQuery<R> query) {
-            return client().query(key, query);
+        public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+            return client().query(keys, query);
         }
 
         @Override
-        public String city(int key) {
-            return client().rosters().cityOf(key);
+        public LocatedWorker locate(WorkerSnapshot worker) {
+            return client().rosters().locate(worker);
         }
     }
 }

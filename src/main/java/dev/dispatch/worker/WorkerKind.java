@@ -1,9 +1,7 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.roster.Task;
 import dev.dispatch.worker.StateCodec.Decoded;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One kind of workers, as this instance knows it.
@@ -31,14 +29,5 @@ record WorkerKind<S>(String name, Supplier<Worker<S>> worker, StateCodec<S> code
                             .formatted(json.length, name, settings.maxState().toBytes()));
         }
         return json;
-    }
-
-    /** When a failed turn is retried: after a pause, or with the next turn of the schedule if that comes first. */
-    long retryAt(@Nullable Decoded<S> state, Task task, long now) {
-        int failed = task.failure() == null ? 1 : task.failure().attempts() + 1;
-        long retry = now + settings.retryMillis(failed);
-        return state == null || task.attempt() == null
-                ? retry
-                : Math.min(retry, schedule(state.state()).afterTurn(task.turnDueAt(task.attempt()), now));
     }
 }

@@ -14,6 +14,7 @@ import org.springframework.util.unit.DataSize;
  * @param maxRetryAfter the longest pause
  * @param maxState the largest state
  * @param virtualThreads whether turns run on virtual threads, for kinds that only wait; needs Java 21
+ * @param awaitStore whether a turn begins only when the store has the state before it
  */
 record WorkerSettings(
         @DefaultValue("256") int limit,
@@ -21,7 +22,8 @@ record WorkerSettings(
         @DefaultValue("1s") Duration retryAfter,
         @DefaultValue("1h") Duration maxRetryAfter,
         @DefaultValue("64KB") DataSize maxState,
-        @DefaultValue("false") boolean virtualThreads) {
+        @DefaultValue("false") boolean virtualThreads,
+        @DefaultValue("false") boolean awaitStore) {
     WorkerSettings {
         if (limit < 1 || Stream.of(timeout, retryAfter, maxRetryAfter).anyMatch(time -> time.toMillis() < 1)) {
             throw new IllegalArgumentException("limit, timeout, retry-after and max-retry-after must be positive");

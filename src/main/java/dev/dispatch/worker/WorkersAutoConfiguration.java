@@ -32,7 +32,6 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.function.SingletonSupplier;
-import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the {@link Worker} beans of an application, and adds {@link Workers} for each. */
@@ -117,8 +116,8 @@ class WorkersAutoConfiguration {
 
     @SuppressWarnings("unchecked") // the bean has declared its type
     private static <S> Workers<S> workers(ConfigurableListableBeanFactory beans, String kind, ResolvableType state) {
-        ObjectMapper mapper = beans.getBeanProvider(ObjectMapper.class)
-                .getIfAvailable(() -> JsonMapper.builder().findAndAddModules().build());
+        JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
+                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
         WorkerSettings settings = Binder.get(beans.getBean(ConfigurableEnvironment.class))
                 .bindOrCreate(
                         ConfigurationPropertyName.adapt("dispatch.workers." + kind, '.')

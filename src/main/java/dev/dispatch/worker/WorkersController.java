@@ -77,7 +77,7 @@ record WorkersController(WorkerEngine engine) {
                     Instant.ofEpochMilli(located.worker().enlistedAt()),
                     task.paused(),
                     task.attempt() != null,
-                    failure == null ? 0 : failure.attempts(),
+                    task.failedAttempts(),
                     failure == null ? null : Instant.ofEpochMilli(failure.since()),
                     failure == null ? null : failure.message());
         }

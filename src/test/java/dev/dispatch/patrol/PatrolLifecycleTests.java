@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.map.IMap;
 import dev.dispatch.cluster.Center;
+import dev.dispatch.cluster.FreezeDetector;
 import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.registry.PlannedTerminations;
 import dev.dispatch.registry.Rosters;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
@@ -68,14 +70,12 @@ class PatrolLifecycleTests extends SharedClusterTest {
     @Test
     void membershipIsConfirmedAgainAfterAFailure() {
         FailingLoop loop = new FailingLoop();
-        PatrolLifecycle patrol = lifecycle(loop);
-        FreezeDetector frozen =
-                (FreezeDetector) Objects.requireNonNull(ReflectionTestUtils.getField(patrol, "freezeDetector"));
+        FreezeDetector frozen = new FreezeDetector(Duration.ofSeconds(5));
+        BooleanSupplier isSuspended = frozen.watch(gotham.hazelcast(), loop::askOthers);
         frozen.startAt(System.nanoTime() - Duration.ofSeconds(4).toNanos(), Set.of());
 
         for (int beat = 1; beat <= 2; beat++) {
-            assertThatThrownBy(() -> ReflectionTestUtils.invokeMethod(patrol, "beat"))
-                    .hasMessage("planted");
+            assertThatThrownBy(isSuspended::getAsBoolean).hasMessage("planted");
             assertThat(loop.questions).isEqualTo(beat);
         }
     }

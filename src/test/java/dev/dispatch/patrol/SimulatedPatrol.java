@@ -2,6 +2,7 @@ package dev.dispatch.patrol;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.dispatch.cluster.FreezeDetector;
 import dev.dispatch.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.roster.TurnReport;
 import java.time.Duration;

@@ -24,6 +24,9 @@ class TasksTests {
 
     private Roster roster = new Roster(Task.TYPE);
     private Set<UUID> processes = Set.of(GOTHAM, METROPOLIS);
+    private boolean isOutnumbered;
+    private boolean takesSuspect = true;
+    private boolean awaitsStore;
     private long now = 1_000;
     private long nextToken = 1;
 
@@ -33,7 +36,7 @@ class TasksTests {
 
     private void enlist(String... names) {
         List<Result> workers = Arrays.stream(names)
-                .map(name -> new Result(name, 0, state("new"), now, "", false))
+                .map(name -> Result.ofNew(name, state("new"), now))
                 .toList();
         assertThat(roster.tasks().enlist(UUID.randomUUID(), Results.of(workers), now))
                 .isEqualTo(names.length);
@@ -43,7 +46,14 @@ class TasksTests {
         Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
         Answer answer = roster.tasks()
                 .exchange(new Exchange(
-                        here, limit > 0, process, processes, limit, nextToken, Results.of(results), running));
+                        here,
+                        process,
+                        limit > 0
+                                ? new Tasks.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore)
+                                : null,
+                        nextToken,
+                        Results.of(results),
+                        running));
         nextToken += limit + 1;
         return answer;
     }
@@ -60,7 +70,7 @@ class TasksTests {
     }
 
     private static Result success(String name, long token, String state, long next) {
-        return new Result(name, token, state(state), next, "", false);
+        return new Result(name, token, state(state), next, "", false, 7);
     }
 
     private Task task(String name) {
@@ -143,7 +153,7 @@ class TasksTests {
         assertThat(Objects.requireNonNull(task("Killer").failure()).message())
                 .isEqualTo("Paused, as 3 processes in a row ended during this turn");
 
-        roster.tasks().steer(WorkerSelection.matching(""), Steering.RESUME, now);
+        roster.tasks().steer(UUID.randomUUID(), WorkerSelection.matching(""), Steering.RESUME, now);
         begin(GOTHAM);
     }
 
@@ -170,18 +180,18 @@ class TasksTests {
         long token = begin(GOTHAM);
         UUID command = UUID.randomUUID();
         Tasks tasks = roster.tasks();
-        assertThat(tasks.update(command, "Ada", task("Ada").version(), state("updated"), now, now))
+        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").version(), state("updated"), now, now))
                 .isEqualTo(Update.BUSY);
         long before = task("Ada").version();
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
                         .due())
                 .as("the update has a second")
                 .isEmpty();
-        assertThat(tasks.update(command, "Ada", before, state("updated"), now, now))
+        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), now, now))
                 .isEqualTo(Update.OUTDATED);
         long version = task("Ada").version();
         for (int repeated = 0; repeated < 2; repeated++) {
-            assertThat(tasks.update(command, "Ada", version, state("updated"), now, now))
+            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), now, now))
                     .isEqualTo(Update.MADE);
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
@@ -192,7 +202,7 @@ class TasksTests {
     void turnThatIsWantedDuringAnotherFollowsAtOnce() {
         enlist("Ada");
         long token = begin(GOTHAM);
-        roster.tasks().steer(WorkerSelection.matching("ada"), Steering.RUN, now);
+        roster.tasks().steer(UUID.randomUUID(), WorkerSelection.matching("ada"), Steering.RUN, now);
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)))
                         .due())
                 .hasSize(1);
@@ -231,7 +241,7 @@ class TasksTests {
             roster = Roster.merge(merged, other);
             assertThat(stateOf("Ada")).isEqualTo("at 1002");
             assertThat(stateOf("Bob")).isEqualTo("at 1002");
-            assertThat(Objects.requireNonNull(roster.find("Bob")).turns()).isGreaterThan(1);
+            assertThat(Objects.requireNonNull(roster.find("Bob")).turns()).isEqualTo(1);
         }
     }
 }

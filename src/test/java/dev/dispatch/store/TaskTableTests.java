@@ -56,7 +56,15 @@ class TaskTableTests {
     private static WorkerSnapshot worker(
             String name, long version, String state, Task.@Nullable Failure failure, long endedAt) {
         Task task = new Task(
-                state.getBytes(StandardCharsets.UTF_8), version, Task.NO_TURN, 0, failure != null, 0, failure, null);
+                state.getBytes(StandardCharsets.UTF_8),
+                version,
+                Task.NO_TURN,
+                35,
+                0,
+                failure != null,
+                0,
+                failure,
+                null);
         long next = failure == null ? Roster.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
     }
@@ -68,7 +76,7 @@ class TaskTableTests {
 
     @Test
     void workerIsLoadedAsItWasSaved() {
-        Task.Failure failure = new Task.Failure(2, NOW - 9, NOW - 8, "Timeout \"äöü\" 🦸");
+        Task.Failure failure = new Task.Failure(2, NOW - 9, NOW - 8, NOW - 7, "Timeout \"äöü\" 🦸");
         table.save("sites", 5, List.of(worker("Idle", 1, "{}", null, 0), worker("Failing", 1, "[1]", failure, 0)));
 
         Roster loaded = table.load("sites", 5, NOW);

@@ -211,7 +211,7 @@ class TestWorkersTests {
                 (state, turn) -> {
                     assertThatIllegalStateException()
                             .isThrownBy(() -> workers.get(0).update(turn.name(), UnaryOperator.identity()))
-                            .withMessageContaining("cannot be updated from within another one");
+                            .withMessageContaining("cannot be updated from within a turn");
                     return new Counter(1);
                 },
                 Counter.class,

@@ -5,6 +5,7 @@ import static org.mockito.Mockito.withSettings;
 
 import dev.dispatch.cluster.Centers;
 import dev.dispatch.cluster.LocalCenter;
+import dev.dispatch.registry.RosterClient;
 import dev.dispatch.registry.Rosters;
 import dev.dispatch.registry.protocol.RosterQuery;
 import dev.dispatch.roster.Roster;
@@ -98,18 +99,21 @@ final class WorkerSimulation {
                                             .map(each -> each.id)
                                             .collect(Collectors.toSet())));
             JsonMapper mapper = JsonMapper.shared();
+            WorkerKind<Integer> kind = new WorkerKind<>(
+                    "simulated",
+                    () -> worker(this),
+                    new StateCodec<>(mapper, mapper.constructType(Integer.class)),
+                    new Binder().bindOrCreate("", WorkerSettings.class));
+            Rosters rosters = rosters(this);
             loop = new TurnLoop<>(
-                    new WorkerKind<>(
-                            "simulated",
-                            () -> worker(this),
-                            new StateCodec<>(mapper, mapper.constructType(Integer.class)),
-                            new Binder().bindOrCreate("", WorkerSettings.class)),
-                    rosters(this),
-                    () -> true,
-                    centers,
+                    kind,
+                    stub(
+                            RosterClient.class,
+                            Map.of("rosters", () -> rosters, "centers", () -> centers, "isWritable", () -> true)),
+                    () -> false,
                     () -> Instant.ofEpochMilli(now),
                     task -> threads.add(new Coroutine(task)),
-                    new SimpleMeterRegistry(),
+                    new KindMetrics(new SimpleMeterRegistry(), kind, () -> Tasks.Count.NONE),
                     failure -> {
                         if (!(failure instanceof TimeoutException)) {
                             throw new Violation("The loop failed: " + failure);
@@ -140,9 +144,8 @@ final class WorkerSimulation {
             processes.add(new Center());
         }
         home = processes.get(0);
-        List<Result> workers = NAMES.stream()
-                .map(name -> new Result(name, 0, text(0), now, "", false))
-                .toList();
+        List<Result> workers =
+                NAMES.stream().map(name -> Result.ofNew(name, text(0), now)).toList();
         for (Roster replica : List.of(owner, backup)) {
             replica.tasks().enlist(new UUID(0, 0), Results.of(workers), now);
         }
@@ -176,7 +179,10 @@ final class WorkerSimulation {
                 }
             }
             // some may be paused, as three centers have crashed during their turn
-            change(tasks -> tasks.steer(WorkerSelection.matching(""), Steering.RESUME, now), () -> {}, () -> {});
+            change(
+                    tasks -> tasks.steer(new UUID(0, 1), WorkerSelection.matching(""), Steering.RESUME, now),
+                    () -> {},
+                    () -> {});
             Map<String, Integer> before = states();
             for (long end = now + QUIET_MILLIS; now < end; ) {
                 step();
@@ -312,12 +318,7 @@ final class WorkerSimulation {
                         if (random.nextInt(50) == 0) {
                             lost.run();
                         } else {
-                            after(
-                                    5,
-                                    () -> answer.complete(
-                                            isHome
-                                                    ? given[0]
-                                                    : new Tasks.Answer(List.of(), given[0].revoked(), Roster.NEVER)));
+                            after(5, () -> answer.complete(isHome ? given[0] : new Tasks.Answer(given[0].revoked())));
                         }
                     },
                     lost);
@@ -338,6 +339,7 @@ final class WorkerSimulation {
                         tasks[i].version(),
                         tasks[i].lastDueAt(),
                         0,
+                        0,
                         false,
                         0,
                         tasks[i].failure(),
@@ -354,14 +356,13 @@ final class WorkerSimulation {
             Task.Attempt present =
                     ((Task) Objects.requireNonNull(owner.find(result.name())).state()).attempt();
             long token = present == null ? result.token() : present.token();
-            results.add(new Result(result.name(), token, result.state(), result.nextTurnAt(), result.failure(), false));
+            results.add(
+                    new Result(result.name(), token, result.state(), result.nextTurnAt(), result.failure(), false, 0));
         });
         return new Exchange(
                 exchange.here(),
-                exchange.isHome(),
                 exchange.process(),
-                exchange.processes(),
-                exchange.limit(),
+                exchange.request(),
                 exchange.firstToken(),
                 Results.of(results),
                 exchange.running());
@@ -401,7 +402,7 @@ final class WorkerSimulation {
         long at = now;
         Tasks.Update[] made = new Tasks.Update[1];
         made[0] = change(
-                tasks -> tasks.update(command, name, task.version(), text(state + UPDATE), at, at),
+                tasks -> tasks.update(command, name, 1_000_000, task.version(), text(state + UPDATE), at, at),
                 () -> {
                     if (made[0] == Tasks.Update.MADE) {
                         acknowledgedUpdates.merge(name, 1, Integer::sum);

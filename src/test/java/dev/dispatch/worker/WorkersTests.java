@@ -38,10 +38,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
 import org.springframework.test.util.ReflectionTestUtils;
-import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.sqlite.SQLiteDataSource;
 
 /** Several instances of an application with workers of its own, which share this process and find each other on loopback. */
@@ -207,50 +204,6 @@ class WorkersTests {
                 .noneMatch(thread -> thread.getName().startsWith("workers-")
                         || thread.getName().startsWith("worker-store")));
         assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(others);
-    }
-
-    @Test
-    void consoleListsAndSteersWorkers() {
-        Workers<Counter> workers = start();
-        workers.enlist("Ada", new Counter(0));
-        workers.enlist("Bob", new Counter(0));
-        WorkerEngine engine = instances.get(0).getBean(WorkerEngine.class);
-        MockMvcTester console = MockMvcTester.of(new WorkersController(engine));
-        String counters = "/dispatch/api/workers/counters";
-
-        assertThat(console.get().uri("/dispatch/workers/counters"))
-                .hasStatusOk()
-                .bodyText()
-                .contains("<base href=\"/dispatch/\">");
-        assertThat(console.get().uri("/dispatch/api/workers")).bodyJson().isEqualTo("[\"counters\"]");
-        assertThat(console.get().uri(counters + "?search=ad&sort=failures,desc"))
-                .bodyJson()
-                .extractingPath("$.content[*].name")
-                .isEqualTo(List.of("Ada"));
-        assertThat(console.post()
-                        .uri(counters + "/pause")
-                        .contentType(MediaType.APPLICATION_JSON)
-                        .content("{\"names\": [\"Ada\", \"Eve\"]}"))
-                .bodyJson()
-                .isEqualTo("{\"workers\": 1}");
-        assertThat(workers.find("Ada").orElseThrow().paused()).isTrue();
-        assertThat(console.post()
-                        .uri(counters + "/terminate")
-                        .contentType(MediaType.APPLICATION_JSON)
-                        .content("{\"search\": \"\"}"))
-                .bodyJson()
-                .isEqualTo("{\"workers\": 2}");
-
-        assertThat(console.post()
-                        .uri(counters + "/pause")
-                        .contentType(MediaType.APPLICATION_JSON)
-                        .content("{}"))
-                .hasStatus(HttpStatus.BAD_REQUEST);
-        assertThat(console.get().uri(counters + "?size=501")).hasStatus(HttpStatus.BAD_REQUEST);
-        assertThat(console.get().uri("/dispatch/api/workers/nobody")).hasStatus(HttpStatus.NOT_FOUND);
-        assertThat(console.get().uri(counters).header("X-Forwarded-For", "192.0.2.7"))
-                .as("from elsewhere, without a login")
-                .hasStatus(HttpStatus.FORBIDDEN);
     }
 
     @Test

@@ -33,6 +33,9 @@ public final class MemberConfig {
     /** The attribute that identifies the process of a member; its id changes when it merges back after a split. */
     public static final String PROCESS = "process";
 
+    /** The attribute that lists the kinds of workers of an application. Like {@link #PROCESS}, it can differ between members. */
+    public static final String KINDS = "kinds";
+
     /** Incremented by a version whose centers cannot share a cluster with older ones. */
     private static final int PROTOCOL = 3;
 

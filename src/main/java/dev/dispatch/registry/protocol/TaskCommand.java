@@ -8,7 +8,6 @@ import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.WorkerSelection;
-import java.util.List;
 import java.util.Map.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -32,28 +31,29 @@ public interface TaskCommand<R> extends RosterCommand<R> {
 
     /** Replaces the state of a worker; see {@link Tasks#update}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    record UpdateTask(UUID command, String name, long version, byte[] state, long nextTurnAt, long now)
+    record UpdateTask(UUID command, String name, long enlistedAt, long version, byte[] state, long nextTurnAt, long now)
             implements TaskCommand<Integer> {
         /** Answers the place of the {@link Tasks.Update}. */
         @Override
         public Integer run(Tasks tasks) {
-            return tasks.update(command, name, version, state, nextTurnAt, now).ordinal();
+            return tasks.update(command, name, enlistedAt, version, state, nextTurnAt, now)
+                    .ordinal();
         }
     }
 
-    /** Asks for workers that have changed since a version; see {@link Tasks#changedSince}. */
-    record FindChanged(long version, int limit) implements RosterQuery<Roster.Slice> {
+    record CountTasks() implements RosterQuery<Tasks.Count> {
         @Override
-        public Roster.Slice run(Roster roster) {
-            return roster.tasks().changedSince(version, limit);
+        public Tasks.Count run(Roster roster) {
+            return roster.tasks().count();
         }
     }
 
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
-    record SteerTasks(WorkerSelection selection, Tasks.Steering steering, long now) implements TaskCommand<Integer> {
+    record SteerTasks(UUID command, WorkerSelection selection, Tasks.Steering steering, long now)
+            implements TaskCommand<Integer> {
         @Override
         public Integer run(Tasks tasks) {
-            return tasks.steer(selection, steering, now);
+            return tasks.steer(command, selection, steering, now);
         }
     }
 
@@ -106,7 +106,7 @@ public interface TaskCommand<R> extends RosterCommand<R> {
         @Override
         public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
             Roster roster = entry.getValue();
-            if (roster == null || !command.exchange().isHome()) {
+            if (roster == null || command.exchange().request() == null) {
                 return command.process(entry);
             }
             Tasks.Answer given = roster.tasks().exchange(command.exchange());
@@ -122,9 +122,7 @@ public interface TaskCommand<R> extends RosterCommand<R> {
         /** What this process must do; {@code revoked} is the answer of another one. */
         public Tasks.Answer answer(long @Nullable [] revoked) {
             Tasks.Answer given = answer;
-            return given != null
-                    ? given
-                    : new Tasks.Answer(List.of(), revoked == null ? new long[0] : revoked, Roster.NEVER);
+            return given != null ? given : new Tasks.Answer(revoked == null ? new long[0] : revoked);
         }
     }
 }

@@ -8,11 +8,13 @@ CREATE TABLE dispatch_workers (
     turn INTEGER NOT NULL,
     next_turn_at BIGINT,
     last_turn_at BIGINT,
+    took_millis INTEGER NOT NULL,
     version BIGINT NOT NULL,
     paused INTEGER NOT NULL,
     failures INTEGER NOT NULL,
     failed_turn_at BIGINT,
     failing_since BIGINT,
+    failed_at BIGINT,
     failure TEXT,
     ended_at BIGINT,
     PRIMARY KEY (kind, roster, name)

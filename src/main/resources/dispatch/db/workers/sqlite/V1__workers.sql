@@ -8,11 +8,13 @@ CREATE TABLE dispatch_workers (
     turn INTEGER NOT NULL,
     next_turn_at INTEGER,
     last_turn_at INTEGER,
+    took_millis INTEGER NOT NULL,
     version INTEGER NOT NULL,
     paused INTEGER NOT NULL,
     failures INTEGER NOT NULL,
     failed_turn_at INTEGER,
     failing_since INTEGER,
+    failed_at INTEGER,
     failure TEXT,
     ended_at INTEGER,
     PRIMARY KEY (kind, roster, name)

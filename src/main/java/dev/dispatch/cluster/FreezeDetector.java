@@ -1,8 +1,16 @@
-package dev.dispatch.patrol;
+package dev.dispatch.cluster;
 
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.cluster.member.MemberConfig;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * center. Then it acts alone, like one side of a split.
  * Times are {@link System#nanoTime()}. Thread-safe.
  */
-final class FreezeDetector {
+public final class FreezeDetector extends MembershipAdapter {
     /** Enough for two attempts to find the cluster, and the merge. */
     static final Duration MAX_SUSPENSION =
             MemberConfig.MERGE_DELAY.multipliedBy(2).plusSeconds(2);
@@ -25,21 +33,60 @@ final class FreezeDetector {
     private long lastBeat;
     private long suspendedUntil;
     private Set<?> members = Set.of();
+    private volatile boolean confirming;
 
     /** @param failureDetection the time after which a silent center is lost */
-    FreezeDetector(Duration failureDetection) {
+    public FreezeDetector(Duration failureDetection) {
         unnoticed = failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
     }
 
+    /**
+     * Starts to watch a member, and returns what says whether turns are suspended. It must be asked at least once a second.
+     *
+     * @param askOthers asks other centers something that they answer only to a member
+     */
+    public BooleanSupplier watch(HazelcastInstance hazelcast, Supplier<CompletionStage<?>> askOthers) {
+        Cluster cluster = hazelcast.getCluster();
+        startAt(System.nanoTime(), cluster.getMembers());
+        hazelcast.getLifecycleService().addLifecycleListener(event -> {
+            if (event.getState() == LifecycleState.MERGED) {
+                rejoined();
+            }
+        });
+        cluster.addMembershipListener(this);
+        return () -> {
+            boolean suspends = suspendsBeat(System.nanoTime(), cluster.getMembers());
+            if (suspends && !confirming) {
+                long suspension = suspension();
+                CompletionStage<?> answer = askOthers.get();
+                confirming = true; // only now: a call that throws has no answer
+                answer.thenRun(() -> confirmed(suspension, cluster.getMembers()))
+                        .whenComplete((done, failure) -> confirming = false);
+            }
+            return suspends;
+        };
+    }
+
+    /**
+     * In a merge, only members of the smaller half get {@code MERGED}; those of the larger half see members join. A center that
+     * starts joins as a lite member, and proves nothing.
+     */
+    @Override
+    public void memberAdded(MembershipEvent event) {
+        if (!event.getMember().isLiteMember()) {
+            rejoined();
+        }
+    }
+
     /** Must be called before the first beat. */
-    synchronized void startAt(long nanoTime, Set<?> present) {
+    public synchronized void startAt(long nanoTime, Set<?> present) {
         members = present;
         lastBeat = nanoTime;
         suspendedUntil = nanoTime;
     }
 
     /** Returns whether to skip the beat at this time, and otherwise remembers the present members. */
-    synchronized boolean suspendsBeat(long nanoTime, Set<?> present) {
+    public synchronized boolean suspendsBeat(long nanoTime, Set<?> present) {
         if (nanoTime - lastBeat > unnoticed.toNanos()) {
             log.warn(
                     "This process was frozen for {} s and may have been removed from the cluster; it takes no turns"
@@ -56,12 +103,12 @@ final class FreezeDetector {
         return false;
     }
 
-    synchronized void rejoined() {
+    public synchronized void rejoined() {
         suspendedUntil = lastBeat;
     }
 
     /** Identifies the current suspension. */
-    synchronized long suspension() {
+    public synchronized long suspension() {
         return suspendedUntil;
     }
 
@@ -69,7 +116,7 @@ final class FreezeDetector {
      * Others have answered a question that was asked during this suspension. If the members are not those of the last beat before it,
      * that proves nothing: the remaining ones may be on this side of a split.
      */
-    synchronized void confirmed(long suspension, Set<?> present) {
+    public synchronized void confirmed(long suspension, Set<?> present) {
         if (suspension == suspendedUntil && present.equals(members)) {
             rejoined();
         }

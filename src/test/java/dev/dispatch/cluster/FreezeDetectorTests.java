@@ -1,4 +1,4 @@
-package dev.dispatch.patrol;
+package dev.dispatch.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
