@@ -1,6 +1,7 @@
 # promtool test rules alerts_test.yml
 rule_files:
   - alerts.yml
+  - worker-alerts.yml
 evaluation_interval: 5s
 
 tests:
@@ -146,3 +147,34 @@ tests:
         exp_alerts:
           - exp_annotations:
               summary: "1 % of turns are more than 820ms late"
+
+  - name: one of two kinds of an application fails and is late
+    interval: 1m
+    input_series:
+      - series: dispatch_workers_alive{job="shop", kind="mails"}
+        values: 100x10
+      - series: dispatch_workers_failing{job="shop", kind="mails"}
+        values: 50x10
+      - series: dispatch_workers_lateness_max_seconds{job="shop", kind="mails"}
+        values: 30x10
+      - series: dispatch_workers_alive{job="shop", kind="trials"}
+        values: 100x10
+      - series: dispatch_workers_failing{job="shop", kind="trials"}
+        values: 1x10
+      - series: dispatch_workers_lateness_max_seconds{job="shop", kind="trials"}
+        values: 1x10
+    alert_rule_test:
+      - alertname: WorkersFailing
+        eval_time: 4m
+      - alertname: WorkersFailing
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: shop, kind: mails}
+            exp_annotations:
+              summary: 50% of the workers of mails are failing
+      - alertname: WorkersLate
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: shop, kind: mails}
+            exp_annotations:
+              summary: Turns of mails are up to 30s late

@@ -56,9 +56,11 @@ class CentersTests extends SharedClusterTest {
         UUID capitol = cluster.center("Capitol").centers().self().id();
         assertThat(centers().membershipView().whyMovedFrom(metropolis)).isEqualTo(Placement.Reason.REBALANCE);
 
+        assertThat(centers().isOutnumbered()).isFalse();
         cluster.center("Metropolis").crash();
         cluster.center("Capitol").crash();
         cluster.awaitSize(1);
+        assertThat(centers().isOutnumbered()).isTrue();
         assertThat(centers().lost())
                 .hasSize(2)
                 .allSatisfy(lost -> assertThat(lost.state()).isEqualTo(Center.State.LOST));
@@ -67,6 +69,7 @@ class CentersTests extends SharedClusterTest {
 
         TestCenter newcomer = cluster.start("");
         cluster.awaitSize(2);
+        assertThat(centers().isOutnumbered()).as("one of the two is replaced").isFalse();
         assertThat(newcomer.city()).as("the first that is free").isEqualTo("Metropolis");
         assertThat(centers().lost()).extracting(Center::city).containsExactly("Capitol");
         assertThat(centers().joining()).isEmpty();

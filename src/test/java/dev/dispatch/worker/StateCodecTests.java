@@ -1,6 +1,7 @@
 package dev.dispatch.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.dispatch.worker.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
@@ -69,6 +74,42 @@ class StateCodecTests {
                         .state())
                 .returns("Ada", NewCustomer::name)
                 .returns(null, NewCustomer::plan);
+    }
+
+    @Test
+    void newNumbersAndFlagsBeginAsZero() {
+        record Counted(String name, int visits, boolean blocked) {}
+        StateCodec<Counted> counted = new StateCodec<>(mapper, mapper.constructType(Counted.class));
+        assertThat(counted.read(old.write(new Customer("Ada", new Address("Gotham"))))
+                        .state())
+                .isEqualTo(new Counted("Ada", 0, false));
+    }
+
+    @Test
+    void elementsOfListsKeepWhatTheOldVersionDoesNotKnow() {
+        StateCodec<Address[]> list = new StateCodec<>(mapper, mapper.constructType(Address[].class));
+        Decoded<Address[]> read =
+                list.read(mapper.writeValueAsBytes(List.of(new NewAddress("A", "1"), new NewAddress("B", "2"))));
+        Function<String, String> written = cities -> Stream.of(mapper.readValue(
+                        list.write(
+                                Stream.of(cities.split(" ")).map(Address::new).toArray(Address[]::new), read),
+                        NewAddress[].class))
+                .map(address -> address.city() + Objects.toString(address.street(), ""))
+                .collect(Collectors.joining(" "));
+
+        assertThat(written.apply("B A")).isEqualTo("B2 A1");
+        assertThat(written.apply("A X")).isEqualTo("A1 X2");
+        assertThat(written.apply("B X")).isEqualTo("B2 X");
+        assertThat(written.apply("X A B")).isEqualTo("X A1 B2");
+    }
+
+    @Test
+    void unknownConstantIsExplainedInOneLine() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> next.read("{\"plan\":\"GOLD\"}".getBytes(StandardCharsets.UTF_8)))
+                .withMessageStartingWith("This version cannot read the state: ")
+                .withMessageContaining("GOLD")
+                .withMessageNotContaining("\n");
     }
 
     @Test

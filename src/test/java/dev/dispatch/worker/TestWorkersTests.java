@@ -1,6 +1,7 @@
 package dev.dispatch.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.time.Duration;
@@ -104,6 +105,46 @@ class TestWorkersTests {
         workers.pass(Duration.ofDays(2));
         // on October 31st, they go back from 03:00 to 02:00
         assertThat(log).containsExactly("Ada at 2027-10-31T00:30:00Z", "Ada at 2027-11-01T01:30:00Z");
+    }
+
+    @Test
+    void updateKeepsTheTurnOfAnOverdueTimeOfCron() {
+        TestWorkers<Counter> workers = counting(Schedule.cron("0 30 2 * * *", ZoneId.of("UTC")));
+        workers.enlist("Ada", new Counter(0));
+        workers.pause("Ada");
+        workers.pass(Duration.ofHours(3));
+        workers.update("Ada", UnaryOperator.identity());
+        workers.resume("Ada");
+        workers.pass(Duration.ofDays(1));
+        assertThat(log).containsExactly("Ada at 2027-03-01T02:30:00Z", "Ada at 2027-03-02T02:30:00Z");
+    }
+
+    @Test
+    void rareWorkerTakesNoTurnsFromAFrequentOne() {
+        TestWorkers<Counter> workers = new TestWorkers<>(
+                (state, turn) -> {
+                    turn.next(Duration.ofHours(turn.name().equals("Rare") ? 10 : 1));
+                    return new Counter(state.turns() + 1);
+                },
+                Counter.class,
+                START);
+        workers.enlist(Map.of("Rare", new Counter(0), "Frequent", new Counter(0)));
+        workers.pass(Duration.ofDays(1));
+        assertThat(List.of(turns(workers, "Rare"), turns(workers, "Frequent"))).containsExactly(3, 25);
+    }
+
+    @Test
+    void hugeStateIsRefusedAndChangesNothing() {
+        TestWorkers<String> workers = new TestWorkers<>((state, turn) -> state, String.class, START);
+        workers.enlist("Ada", "small");
+        String huge = "x".repeat(10_000_000);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> workers.enlist("Bob", huge))
+                .withMessageContaining("max-state");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> workers.update("Ada", state -> huge))
+                .withMessageContaining("max-state");
+        assertThat(workers.stream()).extracting(Status::state).containsExactly("small");
     }
 
     @Test

@@ -1,0 +1,15 @@
+# For applications with workers of their own
+groups:
+  - name: workers
+    rules:
+      - alert: WorkersFailing
+        expr: sum by (job, kind) (dispatch_workers_failing) / sum by (job, kind) (dispatch_workers_alive) > 0.1
+        for: 5m
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the workers of {{ $labels.kind }} are failing"
+
+      - alert: WorkersLate
+        expr: max by (job, kind) (dispatch_workers_lateness_max_seconds) > 10
+        for: 5m
+        annotations:
+          summary: "Turns of {{ $labels.kind }} are up to {{ $value | humanizeDuration }} late"
