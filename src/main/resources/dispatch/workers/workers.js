@@ -1,139 +1,113 @@
-// The console of an application's workers. All texts of users are set as text, never as HTML
+// The console of an application's workers: opens the page that the URL names, refreshes it, and sends its actions
+import { base, get, pathOf, post } from "./api.js";
+import { $, enable, isEnabled, reconcile, write } from "./dom.js";
+import { listPage } from "./list.js";
+import { count, number } from "./texts.js";
+import { workerPage } from "./worker.js";
 
-const $ = selector => document.querySelector(selector)
-const view = { search: '', sort: 'failures', descending: true, page: 0 }
-const selected = new Set()
-const api = 'api/workers'
-let kind = decodeURIComponent(location.pathname.match(/\/workers\/([^/]+)$/)?.[1] ?? '')
-let shown = ''
+const REFRESH_MILLIS = 2_000;
+const MAX_REFRESH_MILLIS = 30_000;
+/** A refresh searches all workers of a kind. The pause after it is so many times as long, to leave processor time for turns. */
+const PAUSE_FACTOR = 10;
+const ACTIONS = {
+  run: { verb: "Run", done: "Scheduled a turn for", consequence: "Their next turns are due at once. Paused workers are skipped." },
+  pause: { verb: "Pause", done: "Paused", consequence: "They take no turns until they are resumed. Running turns end first." },
+  resume: { verb: "Resume", done: "Resumed", consequence: "Workers that missed a turn take it at once." },
+  terminate: { verb: "Terminate", done: "Terminated", consequence: "A terminated worker loses its state. This cannot be undone." },
+};
 
-async function call(path, options) {
-  const answer = await fetch(api + path, options)
-  const body = await answer.json()
-  if (!answer.ok) throw new Error(body.detail ?? answer.statusText)
-  return body
-}
+const [kindName, nameInPath] = location.pathname.slice(base.pathname.length).split("/").slice(1).map(decodeURIComponent);
+const workerName = nameInPath || new URLSearchParams(location.search).get("name");
+const shell = { refresh, showActions };
+/** Takes a kind, fetches what the page needs, and returns a function that shows it. */
+const load = workerName ? workerPage(kindName, workerName, shell) : listPage(kindName, shell);
+let kinds, timer, answeredAt;
+let latest = 0;
+let acting = false;
 
 async function refresh() {
+  clearTimeout(timer);
+  const request = ++latest;
+  const start = performance.now();
+  let pause = REFRESH_MILLIS;
   try {
-    const query = new URLSearchParams({
-      search: view.search, sort: `${view.sort},${view.descending ? 'desc' : 'asc'}`, page: view.page
-    })
-    const { content, page } = await call(`/${encodeURIComponent(kind)}?${query}`)
-    $('#count').textContent = `${page.totalElements.toLocaleString('en')} workers`
-    $('#page').textContent = `Page ${page.number + 1} of ${Math.max(1, page.totalPages)}`
-    $('[data-page="-1"]').disabled = page.number === 0
-    $('[data-page="1"]').disabled = page.number + 1 >= page.totalPages
-    $('tbody').replaceChildren(...content.map(row))
-    const open = content.find(worker => worker.name === shown)
-    if (open) describe(open)
-    $('[role=alert]').textContent = ''
-  } catch (failure) {
-    $('[role=alert]').textContent = failure.message
+    // The page of a worker shows no counts
+    if (!kinds || !workerName) kinds = await get("workers");
+    if (!kindName) return location.replace(new URL(pathOf((kinds.find((each) => each.failing) ?? kinds[0]).name), base));
+    const kind = kinds.find((each) => each.name === kindName);
+    const show = kind ? await load(kind) : () => write($("#missing"), "This application has no such kind of workers.");
+    if (request !== latest) return;
+    showKinds();
+    showConnection("live", "Live", "");
+    answeredAt = new Date();
+    pause = Math.min(Math.max(pause, PAUSE_FACTOR * (performance.now() - start)), MAX_REFRESH_MILLIS);
+    show();
+  } catch (problem) {
+    if (request !== latest) return;
+    const age = answeredAt ? ` This page shows the data of ${answeredAt.toLocaleTimeString("en", { hourCycle: "h23" })}.` : "";
+    showConnection("lost", problem.status === 401 ? "Logged out" : "Reconnecting…", problem.message + age);
+  }
+  if (request === latest) timer = setTimeout(() => document.hidden || refresh(), pause);
+}
+
+function showConnection(state, text, notice) {
+  $("#connection").dataset.state = state;
+  write($("#connection"), text);
+  write($("#outage"), notice, "failure");
+}
+
+function showKinds() {
+  const create = ({ name }) => {
+    const link = document.createElement("a");
+    link.href = new URL(pathOf(name), base);
+    link.append(name, document.createElement("span"));
+    if (name === kindName) link.ariaCurrent = workerName ? "true" : "page";
+    return link;
+  };
+  reconcile($("#kinds"), kinds, create, (link, { failing }) =>
+    write($("span", link), failing && !workerName ? ` · ${number(failing)} failing` : "", "failure"));
+}
+
+/** Points the buttons at a target: the selected workers, all that match, or one. */
+function showActions(target) {
+  for (const button of $("#actions").children) {
+    const { action } = button.dataset;
+    write(button, target.label(ACTIONS[action].verb));
+    enable(button, target.allows?.(action) ?? true);
+    button.onclick = () => isEnabled(button) && !acting && act(action, target);
   }
 }
 
-function row(worker) {
-  const row = document.createElement('tr')
-  row.classList.toggle('failing', worker.attempts > 0)
-  row.classList.toggle('paused', worker.paused)
-  const box = document.createElement('input')
-  box.type = 'checkbox'
-  box.checked = selected.has(worker.name)
-  box.ariaLabel = `Select ${worker.name}`
-  box.onchange = () => box.checked ? selected.add(worker.name) : selected.delete(worker.name)
-  const name = document.createElement('button')
-  name.textContent = worker.name
-  name.onclick = () => { describe(worker); $('dialog').showModal() }
-  row.insertCell().append(box)
-  row.insertCell().append(name)
-  for (const text of [JSON.stringify(worker.state), worker.center, next(worker), worker.attempts || '']) {
-    row.insertCell().textContent = text
-  }
-  return row
-}
-
-function next(worker) {
-  if (worker.paused) return 'paused'
-  if (worker.running) return 'running'
-  if (!worker.nextTurnAt) return 'idle'
-  const soon = new Date(worker.nextTurnAt) - Date.now() < 43_200_000
-  return soon ? new Date(worker.nextTurnAt).toLocaleTimeString('en') : time(worker.nextTurnAt)
-}
-
-const time = instant => new Date(instant).toLocaleString('en', { dateStyle: 'medium', timeStyle: 'medium' })
-
-function describe(worker) {
-  shown = worker.name
-  $('#worker').textContent = worker.name
-  const facts = { Center: worker.center, 'Next turn': next(worker), Enlisted: time(worker.enlistedAt) }
-  if (worker.attempts) {
-    facts['Failing since'] = `${time(worker.failingSince)}, ${worker.attempts} attempts`
-    facts['Last failure'] = worker.failure
-  }
-  $('dl').replaceChildren(...Object.entries(facts).flatMap(([name, value]) => {
-    const term = document.createElement('dt')
-    const description = document.createElement('dd')
-    term.textContent = name
-    description.textContent = value
-    return [term, description]
-  }))
-  $('pre').textContent = JSON.stringify(worker.state, null, 2)
-}
-
-$('#actions').onclick = async ({ target: { dataset: { action } } }) => {
-  if (!action) return
-  const all = selected.size === 0
-  const whom = all ? (view.search ? `all workers that match ${view.search}` : 'all workers') : `${selected.size} workers`
-  if ((all || action === 'terminate') && !confirm(`${action[0].toUpperCase()}${action.slice(1)} ${whom}?`)) return
+async function act(action, target) {
+  const { verb, done, consequence } = ACTIONS[action];
+  if ((action === "terminate" || target.alwaysAsks) && !(await ask(`${verb} ${target.description}?`, consequence, verb))) return;
+  acting = true;
+  write($("#outcome"), "");
   try {
-    await call(`/${encodeURIComponent(kind)}/${action}`, {
-      method: 'POST',
-      headers: { 'Content-Type': 'application/json' },
-      body: JSON.stringify(all ? { search: view.search } : { names: [...selected] })
-    })
-    selected.clear()
-    await refresh()
-  } catch (failure) {
-    $('[role=alert]').textContent = failure.message
+    let changed = 0;
+    for (const body of target.bodies) changed += (await post(`${pathOf(kindName)}/${action}`, body)).workers;
+    if (action === "terminate") target.terminated?.();
+    write($("#outcome"), `${done} ${count(changed, "worker")}.`, changed ? "success" : "warning");
+  } catch (problem) {
+    const doubt = problem.status === 0 || problem.status >= 500 ? " Some workers may have changed." : "";
+    write($("#outcome"), `Could not ${action} ${target.description}. ${problem.message}${doubt}`, "failure");
   }
+  acting = false;
+  refresh();
 }
 
-$('thead').onclick = ({ target: { dataset: { sort } } }) => {
-  if (!sort) return
-  view.descending = view.sort === sort ? !view.descending : sort === 'failures'
-  view.sort = sort
-  view.page = 0
-  showOrder()
-  refresh()
+function ask(question, consequence, verb) {
+  const dialog = $("dialog");
+  write($("#question"), question);
+  write($("#consequence"), consequence);
+  write($("#confirm"), verb);
+  dialog.returnValue = "";
+  dialog.showModal();
+  return new Promise((resolve) => (dialog.onclose = () => resolve(dialog.returnValue === "yes")));
 }
 
-function showOrder() {
-  for (const button of document.querySelectorAll('[data-sort]')) {
-    button.ariaPressed = button.dataset.sort === view.sort
-    button.classList.toggle('descending', view.descending)
-  }
-}
-
-$('#all').onchange = ({ target }) => {
-  for (const box of document.querySelectorAll('tbody input')) {
-    if (box.checked !== target.checked) box.click()
-  }
-}
-$('[name=search]').oninput = ({ target }) => { view.search = target.value; view.page = 0; refresh() }
-$('form[role=search]').onsubmit = event => event.preventDefault()
-$('footer').onclick = ({ target: { dataset: { page } } }) => { if (page) { view.page += Number(page); refresh() } }
-$('dialog').onclose = () => { shown = '' }
-
-const kinds = await call('')
-kind ||= kinds[0]
-$('nav').replaceChildren(...kinds.map(name => {
-  const link = document.createElement('a')
-  link.href = `workers/${encodeURIComponent(name)}`
-  link.textContent = name
-  if (name === kind) link.ariaCurrent = 'page'
-  return link
-}))
-showOrder()
-await refresh()
-setInterval(() => { if (!document.hidden) refresh() }, 2000)
+$("#dismiss").onclick = () => write($("#outcome"), "");
+document.addEventListener("visibilitychange", () => document.hidden || refresh());
+write($("#title"), workerName || kindName || "Workers");
+document.title = [workerName, kindName, "Workers"].filter(Boolean).join(" · ");
+refresh();

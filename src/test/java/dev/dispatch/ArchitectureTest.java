@@ -30,6 +30,9 @@ import org.jspecify.annotations.NullMarked;
 class ArchitectureTest {
     private static final long MOST_TYPES = 26;
 
+    /** Loaded only in applications with Spring MVC. */
+    private static final String WORKERS_WEB = ".*\\.Workers(Controller|WebConfiguration)";
+
     /** Not by Spring, which lists the beans in classes of its own when the jar is built. */
     static class Written implements ImportOption {
         @Override
@@ -120,7 +123,7 @@ class ArchitectureTest {
                     "dev.dispatch.live",
                     "dev.dispatch.operations")
             .and()
-            .doNotHaveSimpleName("WorkersController") // only for applications with Spring MVC
+            .haveNameNotMatching(WORKERS_WEB)
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
@@ -191,7 +194,7 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages("dev.dispatch.web..", "dev.dispatch.live", "dev.dispatch.operations")
             .and()
-            .doNotHaveSimpleName("WorkersController")
+            .haveNameNotMatching(WORKERS_WEB)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -6,6 +6,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
+import org.springframework.web.servlet.function.RouterFunction;
 
 /** Adds the console and the API of workers to an application with Spring MVC, unless {@code dispatch.web.enabled} is false. */
 @AutoConfiguration(after = WorkersAutoConfiguration.class)
@@ -15,7 +16,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnProperty(name = "dispatch.web.enabled", matchIfMissing = true)
 class WorkersWebConfiguration {
     @Bean
-    WorkersController workersController(WorkerEngine engine) {
-        return new WorkersController(engine);
+    RouterFunction<?> dispatchWorkersRoutes(WorkerEngine engine) {
+        return new WorkersController(engine).routes();
     }
 }

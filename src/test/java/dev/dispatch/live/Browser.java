@@ -195,7 +195,7 @@ public class Browser implements AutoCloseable {
     }
 
     /** Types into the focused element. */
-    void type(String keys) {
+    public void type(String keys) {
         driver.switchTo().activeElement().sendKeys(keys);
     }
 
@@ -251,12 +251,12 @@ public class Browser implements AutoCloseable {
     }
 
     /** Fails requests to addresses that match a pattern, in which {@code *} matches any text. */
-    void block(String address) {
+    public void block(String address) {
         command("Network.enable", Map.of());
         command("Network.setBlockedURLs", Map.of("urls", List.of(address)));
     }
 
-    void back() {
+    public void back() {
         driver.navigate().back();
     }
 

@@ -1,0 +1,38 @@
+// Changes the page in place, so that focus and selected text survive a refresh. Texts are never parsed as HTML
+
+export const $ = (selector, parent = document) => parent.querySelector(selector);
+
+export function write(element, text, tone) {
+  if (element.textContent !== text) element.textContent = text;
+  for (const each of ["success", "warning", "failure"]) element.classList.toggle(each, each === tone);
+}
+
+/** Unlike a disabled button, this one keeps the focus. Its listener must check {@link isEnabled}. */
+export function enable(button, enabled) {
+  button.setAttribute("aria-disabled", !enabled);
+}
+
+export const isEnabled = (button) => button.getAttribute("aria-disabled") !== "true";
+
+/** Shows one child for each item, and reuses the children by the items' names. */
+export function reconcile(parent, items, create, update) {
+  const known = new Map([...parent.children].map((child) => [child.dataset.name, child]));
+  const children = items.map((item) => {
+    const child = known.get(item.name) ?? create(item);
+    known.delete(item.name);
+    child.dataset.name = item.name;
+    update(child, item);
+    return child;
+  });
+  for (const gone of known.values()) {
+    if (gone.contains(document.activeElement)) parent.closest("[tabindex]")?.focus({ preventScroll: true });
+    gone.remove();
+  }
+  // A child that moves loses its focus, so the others move around it
+  const focused = children.find((child) => child.contains(document.activeElement));
+  let place = parent.firstElementChild;
+  for (const child of children) {
+    if (child === place || child === focused) place = child.nextElementSibling;
+    else parent.insertBefore(child, place);
+  }
+}

@@ -1,0 +1,53 @@
+// Words for numbers, times and workers
+import { now } from "./api.js";
+
+/** A worker is late or stuck only after this margin, which a busy instance can need. */
+const MARGIN_MILLIS = 5_000;
+const UNITS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1_000]];
+
+export const number = (value) => value.toLocaleString("en");
+
+export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+
+export function duration(millis) {
+  const [unit, size] = UNITS.find(([, size]) => millis >= 2 * size) ?? ["ms", 1];
+  return millis < 1 ? "less than 1 ms" : `${number(Math.round(millis / size))} ${unit}`;
+}
+
+const roughly = (millis) => (millis < 2_000 ? "1 s" : duration(millis));
+
+const since = (instant) => now() - Date.parse(instant);
+
+export const time = (instant) => new Date(instant).toLocaleString("en", { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
+
+export const past = (instant) => `${time(instant)} (${roughly(since(instant))} ago)`;
+
+/** Says what a worker does next; the tone is a CSS class. */
+export function nextTurn({ runningSince, paused, nextTurnAt }, timeoutMillis) {
+  if (runningSince) {
+    const running = since(runningSince);
+    const then = paused ? ", then paused" : "";
+    return running > timeoutMillis + MARGIN_MILLIS
+      ? { text: `stuck for ${roughly(running)}${then}`, tone: "failure", note: `the timeout is ${duration(timeoutMillis)}` }
+      : { text: `running${running < 2_000 ? "" : ` for ${duration(running)}`}${then}` };
+  }
+  if (paused) return { text: "paused", tone: "warning" };
+  if (!nextTurnAt) return { text: "idle", note: "no turn is scheduled" };
+  const late = since(nextTurnAt);
+  const note = time(nextTurnAt);
+  if (late > MARGIN_MILLIS) return { text: `${roughly(late)} late`, tone: "warning", note };
+  return { text: late >= 0 ? "now" : `in ${roughly(-late)}`, note };
+}
+
+export function lastOutcome({ lastOutcome, failures }) {
+  if (!lastOutcome) return "No turn has ended yet";
+  const took = duration(lastOutcome.durationMillis);
+  return lastOutcome.succeeded ? `Succeeded in ${took}` : `Failed after ${took} (attempt ${number(failures)})`;
+}
+
+/** A state in one line, without the punctuation of its outer object. */
+export function summary(state) {
+  const json = JSON.stringify(state);
+  const text = json.startsWith('{"') ? Object.entries(state).map(([key, value]) => `${key}: ${JSON.stringify(value)}`).join(", ") : json;
+  return text.length > 300 ? `${text.slice(0, 300)}…` : text;
+}
