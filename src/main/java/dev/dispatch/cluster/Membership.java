@@ -206,7 +206,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
 
     private void end(String reason) {
         checks.shutdown();
-        log.error("{} {}; the process ends", centers.self().city(), reason);
+        log.error("{} {}; this center ends", centers.self().city(), reason);
         AvailabilityChangeEvent.publish(events, this, LivenessState.BROKEN);
     }
 

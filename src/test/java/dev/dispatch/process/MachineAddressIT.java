@@ -40,7 +40,7 @@ class MachineAddressIT {
         assertThat(gotham.output().lines())
                 .last()
                 .asString()
-                .contains("Gotham lost its address 10.0.0.1 and needs a new start to use 10.0.0.2; the process ends");
+                .contains("Gotham lost its address 10.0.0.1 and needs a new start to use 10.0.0.2; this center ends");
     }
 
     private static String readiness(CenterProcess center) {
