@@ -1,4 +1,4 @@
-/** Workers of an application that does nothing in its turns: on Dispatch, and on db-scheduler with PostgreSQL. */
+/** Workers of an application, on Dispatch and on db-scheduler. Their turns do nothing, or call a server that checks them. */
 @NullMarked
 package dev.dispatch.bench.workers;
 

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.dispatch.bench.workers;
+
+import org.jspecify.annotations.NullMarked;
