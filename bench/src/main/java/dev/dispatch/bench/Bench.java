@@ -79,7 +79,7 @@ public final class Bench implements Callable<Integer> {
     public Integer call() throws IOException {
         List<Scenario> scenarios = options.scenarios();
         List<PeerSystem> peers = options.peers();
-        int repeat = options.repeat();
+        int repeat = options.repeat(Scenario.DEFAULT_REPEAT);
         List<Path> checkouts = options.checkouts();
         checkouts.forEach(Bench::build);
         JvmOptions centerOptions = options.centerOptions(project);
@@ -105,7 +105,8 @@ public final class Bench implements Callable<Integer> {
         List<ReportSection> sections = new ArrayList<>();
         for (Scenario scenario : scenarios) {
             progress.accept(scenario.name() + ": " + scenario.title());
-            sections.add(checkouts.isEmpty() ? scenario.run(context) : inTurn(scenario, context, checkouts));
+            BenchContext own = context.withRepeat(options.repeat(scenario.defaultRepeat()));
+            sections.add(checkouts.isEmpty() ? scenario.run(own) : inTurn(scenario, own, checkouts));
             // After each scenario, so that an interrupted run leaves a report
             new ReportWriter(output).write(new Results(environment, sections));
         }

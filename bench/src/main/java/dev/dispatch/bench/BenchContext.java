@@ -49,6 +49,10 @@ record BenchContext(
         return new BenchContext(checkout, output, http, progress, sizes, List.of(), repeat, window, options, seed);
     }
 
+    BenchContext withRepeat(int times) {
+        return new BenchContext(project, output, http, progress, sizes, peers, times, window, centerOptions, seed);
+    }
+
     List<Size> sizes(List<Size> defaults) {
         return sizes.isEmpty() ? defaults : sizes;
     }

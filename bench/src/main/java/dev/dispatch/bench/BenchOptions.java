@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -23,7 +24,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, workers, mortal, create, failover, store, read or live; default: all of these. Or faults.")
+                    "Scenarios to run: start, idle, steady, workers, mortal, create, failover, store, read or live; default: all of these. Or faults, waiting or restart.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -49,8 +50,8 @@ final class BenchOptions {
                     "Checkouts of Dispatch to compare, measured in this order, such as .,../before,.,../before; default: only this one.")
     private List<Path> checkouts = new ArrayList<>();
 
-    @Option(names = "--repeat", defaultValue = "3", description = "Number of measurements; default: ${DEFAULT-VALUE}.")
-    private int repeat;
+    @Option(names = "--repeat", description = "Number of measurements; default: 3, and 20 in restart.")
+    private @Nullable Integer repeat;
 
     @Option(
             names = "--window",
@@ -144,7 +145,10 @@ final class BenchOptions {
         return sizes;
     }
 
-    int repeat() {
+    int repeat(int byDefault) {
+        if (repeat == null) {
+            return byDefault;
+        }
         if (repeat < 1) {
             throw new UsageException("--repeat must be at least 1, but is " + repeat);
         }

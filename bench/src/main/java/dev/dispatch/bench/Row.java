@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.DoubleStream;
 
 /**
  * A row of the report.
@@ -37,6 +39,14 @@ record Row(
     /** Adds measurements that were made only once. */
     Row with(Measurements more) {
         return new Row(labels, measurements.and(more), runs, note);
+    }
+
+    /** The values of a measurement in the runs that have it. */
+    DoubleStream values(String key) {
+        return runs.stream()
+                .map(run -> run.values().get(key))
+                .filter(Objects::nonNull)
+                .mapToDouble(value -> value);
     }
 
     /** Adds a label in front of the others. */

@@ -4,6 +4,8 @@ import java.util.List;
 
 /** A scenario of the benchmark. */
 abstract class Scenario {
+    static final int DEFAULT_REPEAT = 3;
+
     private final String name;
     private final String title;
     private final List<Column> columns;
@@ -30,6 +32,11 @@ abstract class Scenario {
 
     final String title() {
         return title;
+    }
+
+    /** The number of measurements without {@code --repeat}. */
+    int defaultRepeat() {
+        return DEFAULT_REPEAT;
     }
 
     /** Runs the scenario. */

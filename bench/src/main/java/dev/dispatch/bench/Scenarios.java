@@ -21,7 +21,8 @@ final class Scenarios {
             new LiveScenario());
 
     /** Those that run only if they are named. */
-    private static final List<Scenario> SPECIAL = List.of(new FaultScenario());
+    private static final List<Scenario> SPECIAL =
+            List.of(new FaultScenario(), new WaitingScenario(), new RestartScenario());
 
     private Scenarios() {}
 

@@ -74,6 +74,10 @@ public final class Node implements AutoCloseable {
         return port;
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Processor time of this process, without its children. */
     public double cpuSeconds() {
         requireAlive();

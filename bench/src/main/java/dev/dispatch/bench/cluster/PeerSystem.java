@@ -80,7 +80,9 @@ public record PeerSystem(String name, String mainClass, List<String> arguments, 
         command.addAll(List.of("--http-port", Integer.toString(Ports.http(node))));
         command.addAll(List.of("--cluster-port", Integer.toString(Ports.cluster(node))));
         command.addAll(List.of("--members", Ports.clusterPorts()));
-        command.addAll(List.of("--turn-interval", Cluster.TURN_INTERVAL.toSeconds() + "s"));
+        if (!arguments.contains("--turn-interval")) {
+            command.addAll(List.of("--turn-interval", Cluster.TURN_INTERVAL.toSeconds() + "s"));
+        }
         command.addAll(arguments);
         return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));
     }

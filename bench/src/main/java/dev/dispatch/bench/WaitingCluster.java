@@ -1,0 +1,117 @@
+package dev.dispatch.bench;
+
+import dev.dispatch.bench.cluster.BenchException;
+import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.cluster.HeroCreation;
+import dev.dispatch.bench.cluster.JvmOptions;
+import dev.dispatch.bench.cluster.PeerSystem;
+import dev.dispatch.bench.cluster.Wait;
+import dev.dispatch.bench.workers.SlowServer;
+import dev.dispatch.bench.workers.TurnChecker;
+import dev.dispatch.bench.workers.Violation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Three instances of an application whose workers wait for a {@link SlowServer} half of the time. */
+record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChecker checker) {
+    static final Duration INTERVAL = SlowServer.DELAY.multipliedBy(2);
+
+    static final String LOAD_NOTE =
+            "Each worker takes a turn every 2 s on a virtual thread, over a blocking keep-alive socket from a"
+                    + " pool. The HTTP server runs in the benchmark's process. Needs Java 21. Not part of a run of all scenarios.";
+
+    static final String VIOLATIONS_NOTE =
+            "Violations, summed over all runs and the warm-up: a counter skips or goes back; a state is not"
+                    + " from the last attempt of the turn before; a retry has a new turn id; a turn is repeated or runs twice at once although"
+                    + " its instance was not killed; a worker takes no turn for 30 s.";
+
+    private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
+    private static final Duration STALL = Duration.ofSeconds(30);
+
+    /** Measures one size after the other, each in a new cluster. */
+    static List<Row> attemptEach(
+            BenchContext context,
+            Function<Size, Map<String, String>> labels,
+            Function<WaitingCluster, List<Row>> measurement) {
+        List<Row> rows = new ArrayList<>();
+        for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND))) {
+            try {
+                run(context, size, waiting -> rows.addAll(measurement.apply(waiting)));
+            } catch (BenchException e) { // also after the measurement, whose rows are kept
+                context.log(labels.apply(size), String.valueOf(e.getMessage()));
+                rows.add(Row.failed(labels.apply(size), String.valueOf(e.getMessage())));
+            }
+        }
+        return rows;
+    }
+
+    private static void run(BenchContext context, Size size, Consumer<WaitingCluster> measurement) {
+        if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
+            throw new BenchException("needs Java %d or newer for virtual threads, but this is Java %d: set JAVA_HOME"
+                    .formatted(JAVA_WITH_VIRTUAL_THREADS, Runtime.version().feature()));
+        }
+        // Half of the workers wait on average, and more of them right after a shared deadline
+        long connections = size.heroes() * 3 / 4;
+        if (SlowServer.maxConnections() < connections) {
+            throw new BenchException("needs %,d connections, but ulimit -n allows %,d: raise it"
+                    .formatted(connections, SlowServer.maxConnections()));
+        }
+        TurnChecker checker = new TurnChecker(size.heroes());
+        try (SlowServer server = new SlowServer(checker, Cluster.NODES);
+                Cluster cluster = context.start(system(size, server))) {
+            HeroCreation.run(cluster, size.heroes()).requireComplete();
+            measurement.accept(new WaitingCluster(context, size, cluster, checker));
+        }
+    }
+
+    private static PeerSystem system(Size size, SlowServer server) {
+        JvmOptions options = JvmOptions.of(WorkersScenario.JVM
+                + " -Ddispatch.workers.devices.virtual-threads=true -Ddispatch.workers.devices.limit=" + size.heroes());
+        String ports = server.ports().stream().map(String::valueOf).collect(Collectors.joining(","));
+        return PeerSystem.of("workers", options)
+                .with("--turn-interval", INTERVAL.toSeconds() + "s", "--server-ports", ports);
+    }
+
+    /** Waits until every worker has begun another attempt. Workers that do not are violations. */
+    void awaitTurns() {
+        long since = System.nanoTime();
+        if (!Wait.isTrueWithin(STALL, Duration.ofMillis(200), () -> checker.idleSince(since) == 0)) {
+            checker.checkProgress(since);
+        }
+    }
+
+    /** Repeats a measurement, and adds the violations since the last row. A failed row keeps them in its note. */
+    Row repeat(Map<String, String> labels, Supplier<Measurements> measurement) {
+        Row row = context.attempt(labels, () -> {
+            Row measured = context.repeat(labels, measurement);
+            awaitTurns();
+            return measured;
+        });
+        TurnChecker.Findings findings = checker.takeFindings();
+        Measurements counts = new Measurements()
+                .with(
+                        "violations",
+                        findings.counts().values().stream()
+                                .mapToLong(count -> count)
+                                .sum());
+        for (Violation kind : Violation.values()) {
+            counts = counts.with(
+                    kind.name().toLowerCase(Locale.ROOT), findings.counts().getOrDefault(kind, 0L));
+        }
+        context.log(labels, counts);
+        findings.examples().forEach(example -> context.log(labels, "violation: " + example));
+        String note = findings.counts().isEmpty()
+                ? row.note()
+                : "%s Violations: %s; %s"
+                        .formatted(row.note(), findings.counts(), String.join("; ", findings.examples()));
+        Row noted = new Row(labels, row.measurements(), row.runs(), note.strip());
+        return row.runs().isEmpty() ? noted : noted.with(counts);
+    }
+}
