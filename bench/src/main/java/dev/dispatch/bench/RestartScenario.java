@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** Kills or stops the instances of an application in rotation while turns are running, and restarts them. */
 final class RestartScenario extends Scenario {
     private static final int RUNS = 20;
+    private static final Duration WARM_UP = Duration.ofSeconds(30);
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     /** Workers share deadlines in steps of this length. */
@@ -56,6 +57,7 @@ final class RestartScenario extends Scenario {
         AtomicInteger runs = new AtomicInteger();
         return WaitingCluster.attemptEach(
                 context,
+                WARM_UP,
                 size -> Row.labels("workers", size, "end", "all"),
                 waiting -> Stream.of(ShutdownKind.values())
                         .map(kind ->

@@ -2,7 +2,6 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.Cluster;
-import dev.dispatch.bench.cluster.HeroCreation;
 import dev.dispatch.bench.cluster.JvmOptions;
 import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.cluster.Wait;
@@ -33,17 +32,19 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
                     + " its instance was not killed; a worker takes no turn for 30 s.";
 
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
+    private static final int BATCH = 2_000;
     private static final Duration STALL = Duration.ofSeconds(30);
 
     /** Measures one size after the other, each in a new cluster. */
     static List<Row> attemptEach(
             BenchContext context,
+            Duration warmUp,
             Function<Size, Map<String, String>> labels,
             Function<WaitingCluster, List<Row>> measurement) {
         List<Row> rows = new ArrayList<>();
         for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND))) {
             try {
-                run(context, size, waiting -> rows.addAll(measurement.apply(waiting)));
+                run(context, size, warmUp, waiting -> rows.addAll(measurement.apply(waiting)));
             } catch (BenchException e) { // also after the measurement, whose rows are kept
                 context.log(labels.apply(size), String.valueOf(e.getMessage()));
                 rows.add(Row.failed(labels.apply(size), String.valueOf(e.getMessage())));
@@ -52,7 +53,7 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
         return rows;
     }
 
-    private static void run(BenchContext context, Size size, Consumer<WaitingCluster> measurement) {
+    private static void run(BenchContext context, Size size, Duration warmUp, Consumer<WaitingCluster> measurement) {
         if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
             throw new BenchException("needs Java %d or newer for virtual threads, but this is Java %d: set JAVA_HOME"
                     .formatted(JAVA_WITH_VIRTUAL_THREADS, Runtime.version().feature()));
@@ -66,7 +67,12 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
         TurnChecker checker = new TurnChecker(size.heroes());
         try (SlowServer server = new SlowServer(checker, Cluster.NODES);
                 Cluster cluster = context.start(system(size, server))) {
-            HeroCreation.run(cluster, size.heroes()).requireComplete();
+            // Dispatch spreads the first turns of each batch over the interval
+            for (long from = 0; from < size.heroes(); from += BATCH) {
+                int count = (int) Math.min(BATCH, size.heroes() - from);
+                cluster.http().send(cluster.system().creationRequest(cluster.node(0), from, count));
+            }
+            Wait.sleep(context.scaled(warmUp));
             measurement.accept(new WaitingCluster(context, size, cluster, checker));
         }
     }

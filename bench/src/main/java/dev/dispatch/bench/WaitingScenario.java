@@ -1,6 +1,5 @@
 package dev.dispatch.bench;
 
-import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.cluster.Window;
 import dev.dispatch.bench.workers.TurnChecker;
 import java.time.Duration;
@@ -32,10 +31,11 @@ final class WaitingScenario extends Scenario {
 
     @Override
     List<Row> rows(BenchContext context) {
-        return WaitingCluster.attemptEach(context, WaitingScenario::labels, waiting -> {
-            Wait.sleep(context.scaled(WARM_UP));
-            return List.of(waiting.repeat(labels(waiting.size()), () -> measure(waiting)));
-        });
+        return WaitingCluster.attemptEach(
+                context,
+                WARM_UP,
+                WaitingScenario::labels,
+                waiting -> List.of(waiting.repeat(labels(waiting.size()), () -> measure(waiting))));
     }
 
     private static Map<String, String> labels(Size size) {
