@@ -66,7 +66,7 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
         }
         TurnChecker checker = new TurnChecker(size.heroes());
         try (SlowServer server = new SlowServer(checker, Cluster.NODES);
-                Cluster cluster = context.start(system(size, server))) {
+                Cluster cluster = context.start(system(context, size, server))) {
             // Dispatch spreads the first turns of each batch over the interval
             for (long from = 0; from < size.heroes(); from += BATCH) {
                 int count = (int) Math.min(BATCH, size.heroes() - from);
@@ -77,8 +77,8 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
         }
     }
 
-    private static PeerSystem system(Size size, SlowServer server) {
-        JvmOptions options = JvmOptions.of(WorkersScenario.JVM
+    private static PeerSystem system(BenchContext context, Size size, SlowServer server) {
+        JvmOptions options = JvmOptions.of(context.centerOptions()
                 + " -Ddispatch.workers.devices.virtual-threads=true -Ddispatch.workers.devices.limit=" + size.heroes());
         String ports = server.ports().stream().map(String::valueOf).collect(Collectors.joining(","));
         return PeerSystem.of("workers", options)

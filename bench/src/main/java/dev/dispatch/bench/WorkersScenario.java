@@ -16,7 +16,7 @@ import java.util.function.DoubleSupplier;
 /** Measures an application's own workers, on Dispatch and on db-scheduler with PostgreSQL. */
 final class WorkersScenario extends Scenario {
     private static final Duration WARM_UP = Duration.ofMinutes(2);
-    static final JvmOptions JVM = JvmOptions.of("-XX:+UseSerialGC -Xmx1g");
+    private static final JvmOptions JVM = JvmOptions.of("-XX:+UseSerialGC -Xmx1g");
     private static final String TABLE = """
             CREATE TABLE scheduled_tasks (task_name TEXT NOT NULL, task_instance TEXT NOT NULL, task_data BYTEA, \
             execution_time TIMESTAMPTZ NOT NULL, picked BOOLEAN NOT NULL, picked_by TEXT, last_success TIMESTAMPTZ, \
