@@ -20,7 +20,7 @@ final class RosterLink {
     private static final long MAX_COLLECT_MILLIS = 100;
 
     final int key;
-    long nextTurnAt;
+    long nextTurnAt = Roster.NEVER;
     boolean hasSuspect;
 
     /** Attempts without a result, by their token. */

@@ -2,6 +2,7 @@ package dev.dispatch.worker;
 
 import dev.dispatch.cluster.Centers;
 import dev.dispatch.registry.RosterClient;
+import dev.dispatch.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.roster.Placement;
 import dev.dispatch.roster.Tasks;
 import java.time.Instant;
@@ -58,6 +59,7 @@ final class TurnLoop<S> {
     private boolean isOutnumbered;
     private boolean wasSuspended;
     private boolean isDraining;
+    private int largestRoster;
     private long nextToken;
     private long sweptAt;
     private long checkedAt;
@@ -230,16 +232,22 @@ final class TurnLoop<S> {
                             if (failure != null) {
                                 failures.handleError(failure);
                             } else {
-                                messages.add(() -> rosters.values()
-                                        .forEach(roster -> roster.swept(reports.get(roster.key), token)));
+                                messages.add(() -> swept(reports, token));
                             }
                         },
                         HERE);
     }
 
+    private void swept(Map<Integer, SweepReport> reports, long token) {
+        largestRoster =
+                reports.values().stream().mapToInt(SweepReport::workers).max().orElse(largestRoster);
+        rosters.values().forEach(roster -> roster.swept(reports.get(roster.key), token));
+    }
+
     private void exchange(RosterLink roster, long now) {
-        int limit = Math.min(
-                capacity(), Math.max(threads.queueLength(), kind.settings().limit()) / PARALLEL_EXCHANGES + 1);
+        // What one exchange may bring is reserved until its answer, so other rosters would wait for a greater limit
+        int share = Math.max(threads.queueLength(), kind.settings().limit()) / PARALLEL_EXCHANGES;
+        int limit = Math.min(capacity(), Math.min(share, largestRoster) + 1);
         boolean takesSuspect = roster.hasSuspect && rosters.values().stream().noneMatch(RosterLink::runsSuspect);
         Tasks.Exchange exchange = roster.begin(
                 new Placement(centers.self().id(), centers.self().city(), Instant.ofEpochMilli(now)),

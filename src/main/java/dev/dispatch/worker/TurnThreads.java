@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,13 @@ final class TurnThreads {
     private static final int MAX_QUEUED = 2_000;
     private static final int AVERAGED_TURNS = 64;
 
-    private final Queue<RunningTurn<?>> waiting = new ConcurrentLinkedQueue<>();
+    private final Queue<RunningTurn<?>> waiting = new LinkedBlockingQueue<>(); // knows its size
     private final Queue<RunningTurn<?>> ended = new ConcurrentLinkedQueue<>();
     private final AtomicInteger busy = new AtomicInteger();
+
+    /** Those of the busy threads that have not taken their first turn yet. */
+    private final AtomicInteger starting = new AtomicInteger();
+
     private final int limit;
     private final Executor threads;
     private final Runnable idle;
@@ -56,14 +61,19 @@ final class TurnThreads {
         return turn;
     }
 
-    /** Doubles the number of threads if turns would wait for long. Returns whether turns wait for threads that can be added. */
+    /**
+     * Gives each long turn a thread, and doubles the number of threads if short turns would wait for long. Returns whether turns still wait
+     * for threads that can be added.
+     */
     boolean grow(long now) {
-        int count = busy.get() < limit ? waiting.size() : 0;
-        if (count * nanosPerTurn > MAX_WAIT_NANOS
+        int count = waiting.size() - starting.get();
+        if (nanosPerTurn > MAX_WAIT_NANOS) {
+            start(count);
+        } else if (count * nanosPerTurn > MAX_WAIT_NANOS
                 || TimeUnit.MILLISECONDS.toNanos(Math.abs(now - endedAt)) > MAX_WAIT_NANOS) {
             start(Math.min(Math.max(1, busy.get()), count));
         }
-        return count > 0;
+        return busy.get() < limit && waiting.size() > starting.get();
     }
 
     /** How many turns may wait for a thread. */
@@ -79,10 +89,12 @@ final class TurnThreads {
         for (int i = 0; i < count && busy.get() < limit; i++) {
             threads.execute(this::work);
             busy.incrementAndGet(); // only now: the system may refuse another thread
+            starting.incrementAndGet();
         }
     }
 
     private void work() {
+        starting.decrementAndGet();
         try {
             for (RunningTurn<?> turn = waiting.poll(); turn != null; turn = waiting.poll()) {
                 if (turn.run()) {
