@@ -16,6 +16,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What must hold when answers are lost, processes end and rosters move while turns run. */
 class TasksTests {
@@ -243,5 +245,109 @@ class TasksTests {
             assertThat(stateOf("Bob")).isEqualTo("at 1002");
             assertThat(Objects.requireNonNull(roster.find("Bob")).turns()).isEqualTo(1);
         }
+    }
+
+    private void update(String name, String state) {
+        assertThat(roster.tasks()
+                        .update(UUID.randomUUID(), name, 1_000, task(name).version(), state(state), now, now))
+                .isEqualTo(Update.MADE);
+    }
+
+    /** Takes the only due turn, and makes the next one due after a pause. */
+    private void takeTurn(String name, long pauseMillis) {
+        long token = begin(GOTHAM);
+        exchange(GOTHAM, 10, List.of(success(name, token, "at " + now, now + pauseMillis)));
+    }
+
+    private Roster copy() {
+        return Roster.of(Task.TYPE, roster.snapshot());
+    }
+
+    /** Returns how many changes were listed for the store. */
+    private long save() {
+        long listed = roster.unsaved(0).waiting();
+        assertThat(roster.markSaved(GOTHAM, roster.position(), true)).isTrue();
+        return listed;
+    }
+
+    @Test
+    void smallerSideLosesAMergeOnlyIfTheLargerOneChangedTheWorker() {
+        enlist("Ada", "Bob");
+        Roster smaller = copy();
+        now += 5_000;
+        update("Ada", "larger");
+        Roster larger = roster;
+
+        roster = smaller;
+        isOutnumbered = true;
+        exchange(GOTHAM, 10, List.of());
+        exchange(GOTHAM, 0, List.of()); // returns both turns
+        for (int change = 0; change < 3; change++) {
+            now += 5_000;
+            update("Ada", "smaller");
+            update("Bob", "smaller");
+        }
+
+        for (Roster merged : List.of(Roster.merge(larger, smaller), Roster.merge(smaller, larger))) {
+            roster = merged;
+            assertThat(stateOf("Ada")).isEqualTo("larger");
+            assertThat(stateOf("Bob")).isEqualTo("smaller");
+        }
+    }
+
+    @Test
+    void oneSuspectRunsAtATimeWhileOthersGoOn() {
+        enlist("Ada", "Bob");
+        for (UUID process : List.of(new UUID(1, 1), new UUID(1, 2), GOTHAM)) {
+            processes = Set.of(process);
+            exchange(process, 10, List.of());
+        }
+        now += 10_000;
+        enlist("Cid");
+
+        takesSuspect = false;
+        Answer answer = exchange(GOTHAM, 10, List.of());
+        assertThat(answer.due()).extracting(WorkerSnapshot::name).containsExactly("Cid");
+        assertThat(answer.hasSuspect()).isTrue();
+
+        takesSuspect = true;
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Ada", "Cid");
+    }
+
+    @Test
+    void turnThatAwaitsTheStoreBeginsWhenItsStateIsSaved() {
+        roster = Roster.stored(Task.TYPE, 1);
+        awaitsStore = true;
+        enlist("Ada");
+        for (int turn = 0; turn < 3; turn++) {
+            assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+            assertThat(save()).isEqualTo(1);
+            takeTurn("Ada", 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30000, 90", "1000, 3"})
+    void storeGetsEachOfNinetyRareTurnsAndOneFrequentTurnInThirtySeconds(long intervalMillis, long listed) {
+        roster = Roster.stored(Task.TYPE, 1);
+        enlist("Ada");
+        for (int turn = 0; turn < 90; turn++) {
+            takeTurn("Ada", intervalMillis);
+            now += intervalMillis;
+        }
+        assertThat(save()).as("with the enlistment").isEqualTo(1 + listed);
+    }
+
+    @Test
+    void lastFailureStaysAfterASuccess() {
+        enlist("Ada");
+        exchange(GOTHAM, 0, List.of(new Result("Ada", begin(GOTHAM), null, now, "Out of order", false, 7)));
+        assertThat(task("Ada").isFailing()).isTrue();
+        now += 500;
+        takeTurn("Ada", 1_000);
+        assertThat(task("Ada").isFailing()).isFalse();
+        assertThat(task("Ada").failure()).isEqualTo(new Task.Failure(0, 1_000, 1_000, 1_000, "Out of order"));
     }
 }
