@@ -34,6 +34,12 @@ public final class Tasks {
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
+    /**
+     * Is among the {@link #exchanges} from a merge until the next exchange of the home. A merge can bring back attempts whose process has
+     * already reported their end, and never will again. So the home then ends all attempts but its own.
+     */
+    private static final UUID MERGED = new UUID(-1, -1);
+
     private final Roster roster;
     private final WorkerColumns workers;
 
@@ -187,6 +193,7 @@ public final class Tasks {
     }
 
     void addExchanges(Tasks others) {
+        exchanges.put(MERGED, 0L);
         others.exchanges.forEach((process, token) -> exchanges.merge(process, token, Math::max));
         others.orphans.forEach((name, attempt) ->
                 orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
@@ -219,9 +226,10 @@ public final class Tasks {
             return workers.nextTurnAt[slot];
         }
         Task task = workers.tasks[slot];
-        return task.attempt() != null || task.paused()
-                ? Roster.NEVER
-                : Math.max(workers.nextTurnAt[slot], task.heldUntil());
+        if (task.attempt() != null) {
+            return exchanges.containsKey(MERGED) ? workers.nextTurnAt[slot] : Roster.NEVER;
+        }
+        return task.paused() ? Roster.NEVER : Math.max(workers.nextTurnAt[slot], task.heldUntil());
     }
 
     /** Enlists tasks whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
@@ -333,6 +341,7 @@ public final class Tasks {
             return new Answer(new long[0]);
         }
         Request request = exchange.request();
+        boolean wasMerged = request != null && exchanges.remove(MERGED) != null;
         if (request != null) {
             exchanges.keySet().retainAll(request.processes());
             isOutnumbered = request.isOutnumbered();
@@ -342,6 +351,9 @@ public final class Tasks {
         roster.beginExchange(exchange, now);
         // A result from a former home is always saved: the present one may be stopping, and have saved its rest
         exchange.results().forEach(result -> end(result, now, request == null || request.awaitsStore()));
+        if (request != null && wasMerged) {
+            endForeignAttempts(exchange.process(), request.processes());
+        }
         Set<Long> running = Arrays.stream(exchange.running()).boxed().collect(Collectors.toCollection(HashSet::new));
         orphans.values().removeIf(attempt -> isOver(attempt, exchange, running));
         Predicate<String> isUnsaved = request != null && request.awaitsStore() && roster.changes != null
@@ -386,6 +398,17 @@ public final class Tasks {
             due.add(workers.saved(slot));
         }
         return new Answer(due, revoked(running), next, suspects > 0);
+    }
+
+    /** Attempts of lost processes stay, as {@link #settle} counts them. */
+    private void endForeignAttempts(UUID home, Set<UUID> processes) {
+        orphans.values().removeIf(attempt -> !attempt.process().equals(home));
+        for (int slot = 0; slot < workers.size(); slot++) {
+            Attempt attempt = workers.tasks[slot].attempt();
+            if (attempt != null && !attempt.process().equals(home) && processes.contains(attempt.process())) {
+                change(slot, workers.tasks[slot].running(null), attempt.dueAt(), false);
+            }
+        }
     }
 
     /** Those of the running attempts that belong to no worker. */

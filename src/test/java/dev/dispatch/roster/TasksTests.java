@@ -18,6 +18,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What must hold when answers are lost, processes end and rosters move while turns run. */
 class TasksTests {
@@ -293,6 +294,27 @@ class TasksTests {
             assertThat(stateOf("Ada")).isEqualTo("larger");
             assertThat(stateOf("Bob")).isEqualTo("smaller");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void attemptThatAMergeBringsBackDoesNotBlockItsName(boolean isOfANamesake) {
+        enlist("Ada");
+        Roster larger = copy();
+        begin(METROPOLIS); // which has told the larger side of its end before the merge
+        if (isOfANamesake) {
+            TestRosters.terminate(roster, now, "Ada");
+            enlist("Ada");
+        }
+        roster = Roster.merge(larger, roster);
+        roster = copy();
+
+        assertThat(roster.nextBeatAt()).isEqualTo(now);
+        begin(GOTHAM);
+        assertThat(task("Ada").losses()).isZero();
+        assertThat(exchange(METROPOLIS, 10, List.of()).due())
+                .as("the next home waits again")
+                .isEmpty();
     }
 
     @Test
