@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure the last one; null if no attempt has ever failed
  * @param attempt the one that runs; null if none does
  */
-@SuppressWarnings("ArrayRecordComponent") // compared only by version
+@SuppressWarnings("ArrayRecordComponent") // compared by content
 public record Task(
         byte[] state,
         long version,
@@ -41,7 +41,12 @@ public record Task(
     static final Comparator<Task> ORDER = Comparator.comparingLong(Task::version)
             .thenComparingLong(task -> task.attempt == null ? 0 : task.attempt.token())
             .thenComparing(Task::state, Arrays::compare)
-            .thenComparing(Task::paused);
+            .thenComparing(Task::paused)
+            .thenComparingLong(Task::heldUntil)
+            .thenComparingLong(Task::lastDueAt)
+            .thenComparingInt(Task::losses)
+            .thenComparingInt(Task::tookMillis)
+            .thenComparing(task -> String.valueOf(task.failure));
 
     public static final StateType<Task> TYPE = StateType.ofObjects(
             Task.class, Map.of("failures", Task::failedAttempts, "paused", task -> task.paused ? 1 : 0));

@@ -158,7 +158,8 @@ final class WorkerColumns {
             return enlistedAt[slot] < other.enlistedAt[otherSlot];
         }
         if (ofTasks) {
-            return Task.ORDER.compare(tasks[slot], other.tasks[otherSlot]) < 0;
+            int order = Task.ORDER.compare(tasks[slot], other.tasks[otherSlot]);
+            return order == 0 ? nextTurnAt[slot] > other.nextTurnAt[otherSlot] : order < 0;
         }
         if (turns[slot] != other.turns[otherSlot]) {
             return turns[slot] < other.turns[otherSlot];

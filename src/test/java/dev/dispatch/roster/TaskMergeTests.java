@@ -1,0 +1,29 @@
+package dev.dispatch.roster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.roster.Tasks.Result;
+import dev.dispatch.roster.Tasks.Results;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Merges of workers whose turns run once give the same roster at each replica. */
+class TaskMergeTests {
+    private static final long NOW = 1_000;
+
+    private static Roster withAda() {
+        Roster roster = Roster.stored(Task.TYPE, 1);
+        roster.tasks().enlist(new UUID(0, 1), Results.of(List.of(Result.ofNew("Ada", new byte[] {1}, NOW))), NOW);
+        return roster;
+    }
+
+    @Test
+    void orderOfAMergeIsIrrelevantAtEqualVersions() {
+        Roster held = withAda();
+        held.tasks().update(new UUID(0, 2), "Ada", NOW, 0, new byte[0], NOW, NOW); // is outdated
+
+        assertThat(Roster.merge(held, withAda()).nextBeatAt())
+                .isEqualTo(Roster.merge(withAda(), held).nextBeatAt());
+    }
+}
