@@ -3,6 +3,7 @@ package dev.dispatch.roster;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +75,17 @@ public record Task(
     /** A new task. */
     public Task(byte[] state, long now) {
         this(state, now, NO_TURN, 0, 0, false, 0, null, null);
+    }
+
+    /** Compares the state by content, so that an owner and its backups find the same duplicates in a merge. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Task task && ORDER.compare(this, task) == 0 && Objects.equals(attempt, task.attempt);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(version);
     }
 
     /** How many attempts of the present turn have failed. */

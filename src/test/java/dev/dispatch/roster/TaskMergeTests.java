@@ -26,4 +26,20 @@ class TaskMergeTests {
         assertThat(Roster.merge(held, withAda()).nextBeatAt())
                 .isEqualTo(Roster.merge(withAda(), held).nextBeatAt());
     }
+
+    private static Roster withoutAda() {
+        Roster roster = withAda();
+        TestRosters.terminate(roster, new UUID(0, 2), NOW, "Ada");
+        return roster;
+    }
+
+    /** An owner may get the same object twice, and its backup gets two copies. */
+    @Test
+    void ownerAndBackupListTheSameChangesAfterARepeatedMerge() {
+        Roster other = withoutAda();
+        Roster owner = Roster.merge(Roster.merge(withAda(), other), other);
+        Roster backup = Roster.merge(Roster.merge(withAda(), withoutAda()), withoutAda());
+
+        assertThat(backup.position()).isEqualTo(owner.position());
+    }
 }
