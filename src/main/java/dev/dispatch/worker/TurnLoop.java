@@ -148,7 +148,8 @@ final class TurnLoop<S> {
             Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isDraining, now);
         }
         long pause = threads.grow(now) ? STEP_MILLIS : SWEEP_MILLIS;
-        if (suspends() || !client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
+        noticeSuspension();
+        if (!client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
             check(now);
             return Math.min(pause, RETRY_MILLIS);
         }
@@ -171,14 +172,19 @@ final class TurnLoop<S> {
         return Math.max(1, Math.min(pause, sweptAt + SWEEP_MILLIS - now));
     }
 
-    /** After a freeze, other centers may have repeated the turns that run here. */
-    private boolean suspends() {
+    /**
+     * After a freeze, other centers may have repeated the turns that run here. This center takes no turns, and tells its rosters that it may be
+     * outnumbered: else a caller's change here would win the merge against all that the others did meanwhile.
+     */
+    private void noticeSuspension() {
         boolean suspends = isSuspended.getAsBoolean();
         if (suspends && !wasSuspended && processes.size() > 1) {
             running().forEach(turn -> turn.interrupt("Interrupted, as its instance was frozen"));
         }
+        if (suspends != wasSuspended) {
+            rosters.values().forEach(RosterLink::repeat);
+        }
         wasSuspended = suspends;
-        return suspends;
     }
 
     /**
@@ -203,7 +209,7 @@ final class TurnLoop<S> {
     /** How many more turns this center can take: one for each thread, and as many as begin soon after them. */
     private int capacity() {
         int present = rosters.values().stream().mapToInt(RosterLink::turns).sum();
-        return isDraining ? 0 : Math.max(0, kind.settings().limit() + threads.queueLength() - present);
+        return isDraining || wasSuspended ? 0 : Math.max(0, kind.settings().limit() + threads.queueLength() - present);
     }
 
     private void check(long now) {
@@ -254,7 +260,7 @@ final class TurnLoop<S> {
                 centers.process(),
                 new Tasks.Request(
                         processes,
-                        isOutnumbered,
+                        isOutnumbered || wasSuspended,
                         limit,
                         takesSuspect,
                         kind.settings().awaitStore()),
