@@ -122,11 +122,16 @@ final class RunningTurn<S> implements Turn {
         CURRENT.set(this);
         thread = Thread.currentThread();
         beganAt = clock.millis();
-        nanos = System.nanoTime();
+        nanos = epochNanos();
         if (interruption != null) {
             thread.interrupt();
         }
         return true;
+    }
+
+    private long epochNanos() {
+        Instant now = clock.instant();
+        return now.getEpochSecond() * 1_000_000_000 + now.getNano();
     }
 
     /** Prevents the attempt, and returns false if it has begun. */
@@ -157,7 +162,7 @@ final class RunningTurn<S> implements Turn {
         thread = null;
         var unused = Thread.interrupted(); // meant for this turn, not for the next one in this thread
         CURRENT.remove();
-        nanos = System.nanoTime() - nanos;
+        nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         result = new Tasks.Result(worker.name(), attempt.token(), state, nextTurnAt, failure, finishes, (int)
                 Math.min(Integer.MAX_VALUE, nanos / 1_000_000));
     }
