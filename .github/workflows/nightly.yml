@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        options: ["", "--store"]
+        options: ["", "--store", "--workers"]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6

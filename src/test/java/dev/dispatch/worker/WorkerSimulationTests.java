@@ -2,52 +2,45 @@ package dev.dispatch.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.worker.WorkerSimulation.Fault;
-import dev.dispatch.worker.WorkerSimulation.Violation;
+import dev.dispatch.worker.WorkerInvariants.Invariant;
+import dev.dispatch.worker.WorkerInvariants.Violation;
+import dev.dispatch.worker.WorkerSimulation.Bug;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WorkerSimulationTests {
-    private static final int SCHEDULES = 20;
+    private static final int SCHEDULES = 60;
 
     @Test
     void invariantsHold() {
-        LongStream.rangeClosed(1, SCHEDULES)
-                .forEach(seed ->
-                        assertThat(violation(seed, null)).as("seed %d", seed).isNull());
+        for (long seed = 1; seed <= SCHEDULES; seed++) {
+            assertThat(WorkerSimulation.violation(seed, null))
+                    .as("bin/simulate --workers --seed %d --trace", seed)
+                    .isNull();
+        }
+    }
+
+    @Test
+    void seedDecidesEverything() {
+        for (long seed = 1; seed <= 3; seed++) {
+            List<String> first = new ArrayList<>();
+            List<String> second = new ArrayList<>();
+            WorkerSimulation.violation(seed, first::add);
+            WorkerSimulation.violation(seed, second::add);
+            assertThat(second).isNotEmpty().isEqualTo(first);
+        }
     }
 
     @ParameterizedTest
-    @EnumSource
-    void plantedFaultIsFound(Fault fault) {
-        assertThat(LongStream.rangeClosed(1, SCHEDULES).mapToObj(seed -> violation(seed, fault)))
-                .anyMatch(violation -> violation != null);
-    }
-
-    private static @Nullable String violation(long seed, @Nullable Fault planted) {
-        try {
-            new WorkerSimulation(seed, planted).run();
-            return null;
-        } catch (Violation violation) {
-            return violation.getMessage();
-        }
-    }
-
-    /** Runs new schedules for so many seconds. */
-    public static void main(String... seconds) {
-        long end = System.nanoTime() + Long.parseLong(seconds[0]) * 1_000_000_000;
-        long seed = System.currentTimeMillis();
-        long first = seed;
-        for (; System.nanoTime() < end; seed++) {
-            String violation = violation(seed, null);
-            if (violation != null) {
-                System.out.println("seed " + seed + ": " + violation);
-            }
-        }
-        System.out.println(seed - first + " schedules");
-        System.exit(0);
+    @CsvSource({"MARK_IS_LOST, ONE_ATTEMPT_AT_A_TIME", "COMMIT_WITHOUT_TOKEN, COMMIT_FOLLOWS_ITS_STATE"})
+    void plantedBugIsFound(Bug bug, Invariant broken) {
+        assertThat(LongStream.rangeClosed(1, SCHEDULES)
+                        .mapToObj(seed -> new WorkerSimulation(seed, bug, null).run())
+                        .anyMatch(failure -> failure instanceof Violation violation && violation.invariant == broken))
+                .isTrue();
     }
 }
