@@ -263,6 +263,7 @@ final class SimulatedCluster {
         Side side = new Side(main.partitions.size());
         side.history.addAll(main.history);
         side.processes = main.processes;
+        side.isOutnumbered = true;
         smaller = side;
         dividedUntil = Roster.NEVER;
         main.centers.removeAll(cutOff);
@@ -287,7 +288,6 @@ final class SimulatedCluster {
         main.isStalled = true;
         side.isStalled = true;
         time.sleep(DETECTION_MILLIS);
-        side.isOutnumbered = true;
         for (Side each : List.of(main, side)) {
             each.isStalled = false;
             each.noticeMembers(time.now());

@@ -45,11 +45,11 @@ final class SimulatedWorkers {
      * How a state was made.
      *
      * @param token of the attempt; null for an update or a new worker
-     * @param dueAt of the turn; else the time of the change
+     * @param dueAt of the turn; else the same as {@code at}
      * @param nextCronAt when the next turn is due if the worker follows cron
      */
     record Origin(
-            int stamp, @Nullable Origin parent, @Nullable Long token, long dueAt, long nextCronAt) {
+            int stamp, @Nullable Origin parent, @Nullable Long token, long at, long dueAt, long nextCronAt) {
         boolean follows(Origin other) {
             return stamp == other.stamp || (parent != null && stamp > other.stamp && parent.follows(other));
         }
@@ -82,7 +82,7 @@ final class SimulatedWorkers {
     }
 
     private State state(Role role, @Nullable Origin parent, @Nullable Long token, long dueAt, long nextCronAt) {
-        origins.add(new Origin(origins.size(), parent, token, dueAt, nextCronAt));
+        origins.add(new Origin(origins.size(), parent, token, time.now(), dueAt, nextCronAt));
         return new State(role, origins.size() - 1);
     }
 

@@ -492,6 +492,6 @@ final class WorkerInvariants {
         }
         return lost.isEmpty()
                 ? 0
-                : lost.get(0).dueAt() - lost.get(lost.size() - 1).dueAt();
+                : lost.get(0).at() - lost.get(lost.size() - 1).at();
     }
 }

@@ -129,9 +129,14 @@ public final class WorkerSimulation {
         repeat(() -> random.nextInt(faultMillis), () -> inject(any(faults)));
         time.sleep(FAULTS_MILLIS);
         isQuiet = true;
+        disturb(0);
         time.sleepUntil(
                 () -> time.now() - calmSince() > QUIET_MILLIS && roles.stream().noneMatch(invariants::isCalled));
-        stopAll();
+        if (random.nextBoolean()) {
+            stopAll();
+        } else {
+            invariants.allEnded(false, calmSince()); // as if all crashed now
+        }
     }
 
     private void repeat(Supplier<Integer> millis, Runnable action) {
