@@ -23,6 +23,9 @@ final class RosterLink {
     long nextTurnAt = Roster.NEVER;
     boolean hasSuspect;
 
+    /** Until the roster is loaded, it cannot fence an exchange that was given up. So none may ask for turns. */
+    boolean exists;
+
     /** Attempts without a result, by their token. */
     private final Map<Long, RunningTurn<?>> running = new LinkedHashMap<>();
 
@@ -96,6 +99,7 @@ final class RosterLink {
 
     /** Ignores a sweep if an exchange has begun since; {@code token} was the next one at the time of the sweep. */
     void swept(@Nullable SweepReport report, long token) {
+        exists = report != null;
         if (report != null && lastToken < token && exchange == null) {
             nextTurnAt = Math.min(nextTurnAt, report.nextTurnAt());
             isUnsettled |= !report.atHome(); // such as after it was loaded from the store
@@ -147,6 +151,7 @@ final class RosterLink {
     void accept(Tasks.Answer answer, List<? extends RunningTurn<?>> turns) {
         exchange = null;
         nextTurnAt = answer.nextTurnAt();
+        exists |= nextTurnAt != Roster.NEVER;
         hasSuspect = answer.hasSuspect();
         isUnsettled |= turns.size() < answer.due().size();
         for (long token : answer.revoked()) {

@@ -253,7 +253,7 @@ final class TurnLoop<S> {
     private void exchange(RosterLink roster, long now) {
         // What one exchange may bring is reserved until its answer, so other rosters would wait for a greater limit
         int share = Math.max(threads.queueLength(), kind.settings().limit()) / PARALLEL_EXCHANGES;
-        int limit = Math.min(capacity(), Math.min(share, largestRoster) + 1);
+        int limit = roster.exists ? Math.min(capacity(), Math.min(share, largestRoster) + 1) : 0;
         boolean takesSuspect = roster.hasSuspect && rosters.values().stream().noneMatch(RosterLink::runsSuspect);
         Tasks.Exchange exchange = roster.begin(
                 new Placement(centers.self().id(), centers.self().city(), Instant.ofEpochMilli(now)),

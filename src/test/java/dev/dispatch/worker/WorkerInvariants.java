@@ -490,8 +490,6 @@ final class WorkerInvariants {
         if (lost.stream().anyMatch(each -> each.token() == null)) {
             return Roster.NEVER;
         }
-        return lost.isEmpty()
-                ? 0
-                : lost.get(0).at() - lost.get(lost.size() - 1).at();
+        return lost.isEmpty() ? 0 : lost.get(0).at() - lost.get(lost.size() - 1).at();
     }
 }
