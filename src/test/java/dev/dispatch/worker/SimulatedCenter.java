@@ -16,6 +16,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -109,6 +110,7 @@ final class SimulatedCenter {
     private CompletionStage<Map<Integer, SweepReport>> sweep() {
         Map<Integer, SweepReport> reports = new HashMap<>();
         own().forEach(key -> reports.put(key, new Sweep(id).process(side.partitions.get(key).owner)));
+        reports.values().removeIf(Objects::isNull); // not loaded yet
         return CompletableFuture.completedFuture(reports);
     }
 
