@@ -91,6 +91,7 @@ final class VirtualTime {
                 event.sleeper().release(); // that thread runs the next events
                 return;
             }
+            var unused = interrupted(); // a turn whose process or schedule ended may have left one
             try {
                 event.action().run();
             } catch (RuntimeException | Error e) {
