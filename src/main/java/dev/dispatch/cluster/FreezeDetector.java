@@ -82,12 +82,12 @@ public final class FreezeDetector extends MembershipAdapter {
     public synchronized void startAt(long nanoTime, Set<?> present) {
         members = present;
         lastBeat = nanoTime;
-        suspendedUntil = nanoTime;
+        rejoined();
     }
 
     /** Returns whether to skip the beat at this time, and otherwise remembers the present members. */
     public synchronized boolean suspendsBeat(long nanoTime, Set<?> present) {
-        if (nanoTime - lastBeat > unnoticed.toNanos()) {
+        if (nanoTime - lastBeat > unnoticed.toNanos() && members.size() != 1) { // nobody removes a lone center
             log.warn(
                     "This process was frozen for {} s and may have been removed from the cluster; it takes no turns"
                             + " until another center confirms its membership, or for {} s",
@@ -95,7 +95,7 @@ public final class FreezeDetector extends MembershipAdapter {
                     MAX_SUSPENSION.toSeconds());
             suspendedUntil = nanoTime + MAX_SUSPENSION.toNanos();
         }
-        lastBeat = nanoTime;
+        lastBeat = Math.max(lastBeat, nanoTime); // several threads ask
         if (nanoTime - suspendedUntil < 0) {
             return true;
         }
@@ -104,7 +104,7 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     public synchronized void rejoined() {
-        suspendedUntil = lastBeat;
+        suspendedUntil = lastBeat - unnoticed.toNanos(); // also for a thread that has read the time earlier
     }
 
     /** Identifies the current suspension. */

@@ -178,7 +178,7 @@ final class TurnLoop<S> {
      */
     private void noticeSuspension() {
         boolean suspends = isSuspended.getAsBoolean();
-        if (suspends && !wasSuspended && processes.size() > 1) {
+        if (suspends && !wasSuspended) {
             running().forEach(turn -> turn.interrupt("Interrupted, as its instance was frozen"));
         }
         if (suspends != wasSuspended) {

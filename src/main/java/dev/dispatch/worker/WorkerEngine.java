@@ -8,6 +8,7 @@ import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.cluster.member.MemberConfig;
 import dev.dispatch.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.registry.LocatedWorker;
+import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.registry.RosterClient;
 import dev.dispatch.registry.Rosters;
 import dev.dispatch.registry.WorkerPager;
@@ -33,6 +34,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +66,7 @@ final class WorkerEngine implements SmartLifecycle {
     private final Map<String, WorkerKind<?>> kinds = new ConcurrentHashMap<>();
     private final Map<String, KindWorkers<?>> workers = new ConcurrentSkipListMap<>();
     private final Map<String, RosterClient> clients = new ConcurrentHashMap<>();
+    private final Map<String, BooleanSupplier> suspensions = new ConcurrentHashMap<>();
     private final Map<String, WorkerPager> pagers = new ConcurrentHashMap<>();
     private final Map<String, TurnLoop<?>> loops = new ConcurrentHashMap<>();
     private final AnnotationConfigApplicationContext center;
@@ -151,11 +154,13 @@ final class WorkerEngine implements SmartLifecycle {
                 hazelcast, center.getBean(Centers.class), kind.name(), store.isPresent(), properties, failures);
         clients.put(kind.name(), client);
         pagers.put(kind.name(), new WorkerPager(client.rosters(), client, Task.TYPE));
+        BooleanSupplier isSuspended = new FreezeDetector(properties.cluster().failureDetection())
+                .watch(hazelcast, client.rosters()::askOthers);
+        suspensions.put(kind.name(), isSuspended);
         TurnLoop<?> loop = new TurnLoop<>(
                 kind,
                 client,
-                new FreezeDetector(properties.cluster().failureDetection())
-                        .watch(hazelcast, client.rosters()::askOthers),
+                isSuspended,
                 clock,
                 threads(kind),
                 new KindMetrics(failures.registry(), kind, () -> countOwn(client.rosters())),
@@ -270,6 +275,11 @@ final class WorkerEngine implements SmartLifecycle {
 
         @Override
         public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+            if (suspensions.getOrDefault(kind, () -> false).getAsBoolean()) {
+                // The merge would undo the change, or all that the others have done meanwhile
+                throw new RegistryUnavailableException(
+                        "This instance was frozen; changes are refused until it has rejoined the others", null);
+            }
             return client().execute(commands);
         }
 

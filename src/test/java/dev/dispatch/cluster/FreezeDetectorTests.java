@@ -31,6 +31,14 @@ class FreezeDetectorTests {
     }
 
     @Test
+    void loneCenterGoesOnAtOnce() {
+        FreezeDetector lone = new FreezeDetector(Duration.ofSeconds(5));
+        lone.startAt(0, Set.of("Gotham"));
+        assertThat(lone.suspendsBeat(Duration.ofHours(1).toNanos(), Set.of("Gotham")))
+                .isFalse();
+    }
+
+    @Test
     void freezeSuspendsBeatsUntilCenterHasRejoined() {
         assertThat(suspendedAfter(Duration.ofSeconds(14))).isTrue();
         assertThat(suspendedAfter(Duration.ofSeconds(3))).isTrue();
@@ -57,7 +65,7 @@ class FreezeDetectorTests {
 
     @Test
     void memberChangeBeforeLastBeatDoesNotCount() {
-        members = Set.of("Gotham");
+        members = Set.of("Gotham", "Capitol");
         assertThat(suspendedAfter(Duration.ofMillis(100))).isFalse();
 
         assertThat(suspendedAfter(Duration.ofSeconds(4))).isTrue();

@@ -34,7 +34,7 @@ public final class SimulatedPatrol {
     }
 
     public SimulatedPatrol() {
-        freezeDetector.startAt(0, Set.of(changes));
+        freezeDetector.startAt(0, Set.of(-1, changes));
     }
 
     public void freeze(long from, long until) {
@@ -55,7 +55,7 @@ public final class SimulatedPatrol {
     }
 
     public void confirmed(long suspension) {
-        freezeDetector.confirmed(suspension, Set.of(changes));
+        freezeDetector.confirmed(suspension, Set.of(-1, changes));
     }
 
     /** Whether to skip a beat. The simulator leaves out idle beats; the detector must not take this for a freeze. */
@@ -68,7 +68,7 @@ public final class SimulatedPatrol {
 
     private boolean beat(long now) {
         lastBeat = now;
-        return freezeDetector.suspendsBeat(now * NANOS, Set.of(changes));
+        return freezeDetector.suspendsBeat(now * NANOS, Set.of(-1, changes));
     }
 
     public Beat takeDue(Set<Integer> own, long now, long nextBeatAt) {
