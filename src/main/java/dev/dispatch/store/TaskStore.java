@@ -159,7 +159,7 @@ public final class TaskStore {
                 boolean hasMore = loadAndSave();
                 status.succeeded();
                 if (isLast && !hasMore) {
-                    kinds.forEach((kind, rosters) -> rosters.own().forEach(key -> saveCopy(kind, rosters, key)));
+                    kinds.forEach(this::saveRest);
                     return;
                 }
                 pause = hasMore ? 0 : pauseMillis;
@@ -216,6 +216,13 @@ public final class TaskStore {
             cleanedAt = now;
         }
         return hasMore;
+    }
+
+    /** Also saves what this instance has changed at others: those that stop at the same time may have saved their rest already. */
+    private void saveRest(String kind, Rosters rosters) {
+        rosters.own().forEach(key -> saveCopy(kind, rosters, key));
+        await(rosters.findUnsaved(rosters.all(), TaskTable.BATCH_SIZE))
+                .forEach((key, changes) -> table.save(kind, key, changes.workers()));
     }
 
     /** Saves the next changes of a roster, and returns whether more can follow at once. */

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What {@code TaskStore} and {@code TaskTable} do, with a database that is slow or away at times. */
 final class SimulatedStore {
@@ -45,7 +46,16 @@ final class SimulatedStore {
     void flush(SimulatedCenter center) {
         time.await(done -> {
             time.after(FLUSH_MILLIS, done);
-            visit(center, center.own().iterator(), true, done);
+            visit(center, center.own().iterator(), true, () -> {
+                List<WorkerSnapshot> elsewhere = center.side.partitions.stream()
+                        .flatMap(partition -> Stream.ofNullable(partition.owner.getValue()))
+                        .flatMap(roster -> roster.unsaved(Integer.MAX_VALUE).workers().stream())
+                        .toList();
+                query(center, () -> {
+                    elsewhere.forEach(worker -> rows.merge(worker.name(), worker, SimulatedStore::upsert));
+                    done.run();
+                });
+            });
         });
     }
 

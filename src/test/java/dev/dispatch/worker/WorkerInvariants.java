@@ -96,9 +96,6 @@ final class WorkerInvariants {
      */
     private final Set<String> changedInDoubt = new HashSet<>();
 
-    /** A known hole: a home that stops still commits results after it has saved its rest. If the next home has done so, too, none saves them. */
-    private final Set<String> changedAfterFlush = new HashSet<>();
-
     /** Counts splits, merges and crashes of all, which may undo acknowledged changes. */
     private int era;
 
@@ -157,12 +154,6 @@ final class WorkerInvariants {
     /** A command other than a merge was committed. */
     void changed(Side side, Map<String, WorkerSnapshot> before, Map<String, WorkerSnapshot> after) {
         before.forEach((name, old) -> {
-            SimulatedCenter home = side.partitions.get(world.key(name)).home;
-            if (home != null && home.isStopped && !old.equals(after.get(name))) {
-                changedAfterFlush.add(name);
-            } else if (home != null && !home.isStopped) {
-                changedAfterFlush.remove(name);
-            }
             if (!isSame(old, after.get(name))) {
                 side.history.add(incarnation(old));
             }
@@ -448,11 +439,9 @@ final class WorkerInvariants {
         if (isGraceful) {
             world.store.rows.forEach((name, row) -> require(
                     Invariant.FULL_STOP_LOSES_NOTHING,
-                    !row.lives() || committed.containsKey(name) || changedAfterFlush.contains(name),
+                    !row.lives() || committed.containsKey(name),
                     () -> describe(row) + " returns"));
         }
-        committed.keySet().removeAll(changedAfterFlush);
-        changedAfterFlush.clear();
         committed.forEach((name, worker) -> {
             WorkerSnapshot row = world.store.rows.get(name);
             Supplier<String> both = () -> describe(worker) + " is stored as " + describe(row);
