@@ -3,7 +3,7 @@ import { base, get, pathOf } from "./api.js";
 import { $, enable, isEnabled, reconcile, write } from "./dom.js";
 import { count, nextTurn, number, summary } from "./texts.js";
 
-const DEFAULTS = { search: "", sort: "failures,desc", page: "0", size: "50" };
+const DEFAULTS = { search: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
 /** The most names that one call takes. */
 const MAX_NAMES = 500;
@@ -44,7 +44,8 @@ export function listPage(kindName, { refresh, showActions }) {
 
     const [field, direction] = sort.split(",");
     for (const button of document.querySelectorAll("[data-sort]")) {
-      button.parentElement.ariaSort = button.dataset.sort !== field ? null : direction === "desc" ? "descending" : "ascending";
+      // The column of health shows failures
+      button.parentElement.ariaSort = button.dataset.sort !== field ? null : (direction === "desc") !== (field === "health") ? "descending" : "ascending";
     }
     $("#pages").hidden = lastPage === 0;
     $("#page").max = lastPage + 1;
@@ -123,8 +124,7 @@ export function listPage(kindName, { refresh, showActions }) {
   $("thead").onclick = ({ target }) => {
     const field = target.dataset.sort;
     if (!field) return;
-    const [first, second] = field === "failures" ? ["desc", "asc"] : ["asc", "desc"];
-    go({ sort: `${field},${view().sort === `${field},${first}` ? second : first}`, page: 0 });
+    go({ sort: `${field},${view().sort === `${field},asc` ? "desc" : "asc"}`, page: 0 });
   };
   $("#search").oninput = () => {
     clearTimeout(debounce);

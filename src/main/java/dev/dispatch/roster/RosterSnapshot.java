@@ -43,7 +43,8 @@ public record RosterSnapshot(
             Task.Attempt[] attempts,
             UUID[] processes,
             long[] exchanges,
-            boolean isOutnumbered) {}
+            boolean isOutnumbered,
+            boolean isMerged) {}
 
     /** Tombstones, the oldest first. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared

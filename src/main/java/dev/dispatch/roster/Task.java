@@ -50,7 +50,14 @@ public record Task(
             .thenComparing(task -> String.valueOf(task.failure));
 
     public static final StateType<Task> TYPE = StateType.ofObjects(
-            Task.class, Map.of("failures", Task::failedAttempts, "paused", task -> task.paused ? 1 : 0));
+            Task.class,
+            Map.of(
+                    "failures",
+                    Task::failedAttempts,
+                    "health",
+                    task -> -task.failedAttempts(), // failing ones first, and names from A to Z
+                    "paused",
+                    task -> task.paused ? 1 : 0));
 
     /**
      * The failed attempts of a turn.
@@ -121,7 +128,11 @@ public record Task(
         int lost = losses + 1;
         long until = lost == SUSPICIOUS_LOSSES ? now + HOLD_AFTER_LOSSES_MILLIS : heldUntil;
         Failure cause = isSuspect()
-                ? failure(ended, now, "Paused, as %d processes in a row ended during this turn".formatted(lost))
+                ? failure(
+                        ended,
+                        now,
+                        "Paused, as an instance ended or ran out of memory during this turn, %d times in a row"
+                                .formatted(lost))
                 : failure;
         return new Task(state, nextVersion, lastDueAt, tookMillis, until, paused || isSuspect(), lost, cause, null);
     }

@@ -34,12 +34,6 @@ public final class Tasks {
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
-    /**
-     * Is among the {@link #exchanges} from a merge until the next exchange of the home. A merge can bring back attempts whose process has
-     * already reported their end, and never will again. So the home then ends all attempts but its own.
-     */
-    private static final UUID MERGED = new UUID(-1, -1);
-
     private final Roster roster;
     private final WorkerColumns workers;
 
@@ -51,6 +45,12 @@ public final class Tasks {
 
     /** As the latest {@link Request} said. */
     private boolean isOutnumbered;
+
+    /**
+     * True from a merge until the next exchange of the home. A merge can bring back attempts whose process has already reported their end,
+     * and never will again. So the home then ends all attempts but its own.
+     */
+    private boolean isMerged;
 
     /**
      * What a process tells the roster.
@@ -81,13 +81,22 @@ public final class Tasks {
     public record Request(
             Set<UUID> processes, boolean isOutnumbered, int limit, boolean takesSuspect, boolean awaitsStore) {}
 
+    /** How an attempt has ended. */
+    public enum Outcome {
+        COMPLETED,
+        /** The worker ends. */
+        FINISHED,
+        FAILED,
+        /** Counts like a lost process, because the next attempt may end one. */
+        OUT_OF_MEMORY
+    }
+
     /**
-     * How an attempt has ended, or how a new worker begins.
+     * What came of an attempt, or how a new worker begins.
      *
-     * @param state the next state; null if the attempt failed or the worker ends
+     * @param state the next state; null unless the attempt was completed
      * @param nextTurnAt when the next turn or attempt is due, in epoch milliseconds; {@link Roster#NEVER} if none is
      * @param failure why the attempt failed; empty if it did not
-     * @param finished whether the worker ends
      * @param tookMillis the duration of the attempt
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
@@ -97,21 +106,21 @@ public final class Tasks {
             byte @Nullable [] state,
             long nextTurnAt,
             String failure,
-            boolean finished,
+            Outcome outcome,
             int tookMillis) {
         public static Result ofNew(String name, byte[] state, long firstTurnAt) {
-            return new Result(name, 0, state, firstTurnAt, "", false, 0);
+            return new Result(name, 0, state, firstTurnAt, "", Outcome.COMPLETED, 0);
         }
 
         public boolean isFailure() {
-            return state == null && !finished;
+            return outcome == Outcome.FAILED || outcome == Outcome.OUT_OF_MEMORY;
         }
     }
 
     /**
      * Results in columns, which take a fraction of the time to send.
      *
-     * @param lengths of the states, or {@link #FAILED} or {@link #FINISHED}
+     * @param lengths of the states, or, without one, minus the ordinal of the outcome
      * @param states one after the other
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
@@ -123,8 +132,7 @@ public final class Tasks {
             int[] tookMillis,
             int[] lengths,
             byte[] states) {
-        private static final int FAILED = -1;
-        private static final int FINISHED = -2;
+        private static final Outcome[] OUTCOMES = Outcome.values();
 
         public static Results of(List<Result> results) {
             ByteArrayOutputStream states = new ByteArrayOutputStream();
@@ -140,7 +148,7 @@ public final class Tasks {
         }
 
         private static int length(Result result) {
-            return result.finished() ? FINISHED : result.state() == null ? FAILED : result.state().length;
+            return result.state() == null ? -result.outcome().ordinal() : result.state().length;
         }
 
         public void forEach(Consumer<Result> action) {
@@ -150,7 +158,13 @@ public final class Tasks {
                 end += Math.max(0, lengths[i]);
                 byte[] state = lengths[i] < 0 ? null : Arrays.copyOfRange(states, start, end);
                 action.accept(new Result(
-                        names[i], tokens[i], state, nextTurnAt[i], failures[i], lengths[i] == FINISHED, tookMillis[i]));
+                        names[i],
+                        tokens[i],
+                        state,
+                        nextTurnAt[i],
+                        failures[i],
+                        OUTCOMES[Math.max(0, -lengths[i])],
+                        tookMillis[i]));
             }
         }
     }
@@ -193,7 +207,7 @@ public final class Tasks {
     }
 
     void addExchanges(Tasks others) {
-        exchanges.put(MERGED, 0L);
+        isMerged = true;
         others.exchanges.forEach((process, token) -> exchanges.merge(process, token, Math::max));
         others.orphans.forEach((name, attempt) ->
                 orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
@@ -206,11 +220,13 @@ public final class Tasks {
                 orphans.values().toArray(Attempt[]::new),
                 exchanges.keySet().toArray(UUID[]::new),
                 exchanges.values().stream().mapToLong(Long::longValue).toArray(),
-                isOutnumbered);
+                isOutnumbered,
+                isMerged);
     }
 
     void load(TaskColumns columns) {
         isOutnumbered = columns.isOutnumbered();
+        isMerged = columns.isMerged();
         workers.tasks = columns.states();
         for (int i = 0; i < columns.orphans().length; i++) {
             orphans.put(columns.orphans()[i], columns.attempts()[i]);
@@ -227,7 +243,7 @@ public final class Tasks {
         }
         Task task = workers.tasks[slot];
         if (task.attempt() != null) {
-            return exchanges.containsKey(MERGED) ? workers.nextTurnAt[slot] : Roster.NEVER;
+            return isMerged ? workers.nextTurnAt[slot] : Roster.NEVER;
         }
         return task.paused() ? Roster.NEVER : Math.max(workers.nextTurnAt[slot], task.heldUntil());
     }
@@ -341,7 +357,6 @@ public final class Tasks {
             return new Answer(new long[0]);
         }
         Request request = exchange.request();
-        boolean wasMerged = request != null && exchanges.remove(MERGED) != null;
         if (request != null) {
             exchanges.keySet().retainAll(request.processes());
             isOutnumbered = request.isOutnumbered();
@@ -351,7 +366,8 @@ public final class Tasks {
         roster.beginExchange(exchange, now);
         // A result from a former home is always saved: the present one may be stopping, and have saved its rest
         exchange.results().forEach(result -> end(result, now, request == null || request.awaitsStore()));
-        if (request != null && wasMerged) {
+        if (request != null && isMerged) {
+            isMerged = false;
             endForeignAttempts(exchange.process(), request.processes());
         }
         Set<Long> running = Arrays.stream(exchange.running()).boxed().collect(Collectors.toCollection(HashSet::new));
@@ -435,9 +451,13 @@ public final class Tasks {
         } else if (attempt != null && attempt.process().equals(exchange.process())) {
             change(slot, task.running(null), attempt.dueAt(), false); // an answer was lost, or the process stops
         } else if (attempt != null) {
-            change(slot, task.lost(attempt, now, nextVersion(task, now)), attempt.dueAt(), task.isSuspect());
+            lose(slot, task, attempt, now);
         }
         return dueAt(slot);
+    }
+
+    private void lose(int slot, Task task, Attempt attempt, long now) {
+        change(slot, task.lost(attempt, now, nextVersion(task, now)), attempt.dueAt(), task.isSuspect());
     }
 
     private static boolean isOver(Attempt attempt, Exchange exchange, Set<Long> running) {
@@ -455,7 +475,11 @@ public final class Tasks {
         if (task == null || attempt == null || attempt.token() != result.token()) {
             return;
         }
-        if (result.finished()) {
+        if (result.outcome() == Outcome.OUT_OF_MEMORY) {
+            lose(slot, task, attempt, now);
+            return;
+        }
+        if (result.outcome() == Outcome.FINISHED) {
             roster.terminated.end(workers, slot, Math.max(now, workers.enlistedAt[slot]), roster.changes);
             return;
         }

@@ -3,6 +3,7 @@ package dev.dispatch.worker;
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
 import dev.dispatch.roster.Tasks;
+import dev.dispatch.roster.Tasks.Outcome;
 import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.worker.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
 
 /** An attempt of a worker's turn. It runs in one thread; others may interrupt it. */
 final class RunningTurn<S> implements Turn {
@@ -92,7 +94,7 @@ final class RunningTurn<S> implements Turn {
             before = kind.codec().read(task.state());
             S after = kind.worker().get().turn(before.state(), this);
             if (finishes) {
-                end(null, Roster.NEVER, "");
+                end(Outcome.FINISHED, null, Roster.NEVER, "");
             } else if (after == null) {
                 throw new IllegalStateException("The turn returned null instead of the new state");
             } else {
@@ -101,7 +103,7 @@ final class RunningTurn<S> implements Turn {
                 long next = delay != null
                         ? now + delay.toMillis()
                         : kind.schedule(after).afterTurn(task.turnDueAt(attempt.dueAt()), now);
-                end(state, next, "");
+                end(Outcome.COMPLETED, state, next, "");
             }
         } catch (Throwable failure) {
             log.debug(
@@ -109,8 +111,8 @@ final class RunningTurn<S> implements Turn {
                     worker.name(),
                     kind.name(),
                     failure); // KindMetrics warns without a trace
-            finishes = false;
-            end(null, retryAt(before), message(failure));
+            boolean isFatal = NestedExceptionUtils.getMostSpecificCause(failure) instanceof OutOfMemoryError;
+            end(isFatal ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, retryAt(before), message(failure));
         }
         return true;
     }
@@ -158,13 +160,13 @@ final class RunningTurn<S> implements Turn {
         }
     }
 
-    private synchronized void end(byte @Nullable [] state, long nextTurnAt, String failure) {
+    private synchronized void end(Outcome outcome, byte @Nullable [] state, long nextTurnAt, String failure) {
         thread = null;
         var unused = Thread.interrupted(); // meant for this turn, not for the next one in this thread
         CURRENT.remove();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
-        result = new Tasks.Result(worker.name(), attempt.token(), state, nextTurnAt, failure, finishes, (int)
-                Math.min(Integer.MAX_VALUE, nanos / 1_000_000));
+        int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
+        result = new Tasks.Result(worker.name(), attempt.token(), state, nextTurnAt, failure, outcome, millis);
     }
 
     /** After a pause, or with the next turn of the schedule if that comes first. */

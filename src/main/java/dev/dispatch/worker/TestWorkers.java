@@ -76,7 +76,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     }
 
     private Tasks.Answer exchange(int limit, List<Tasks.Result> results) {
-        Tasks.Request request = new Tasks.Request(Set.of(PROCESS), false, limit, false, false);
+        Tasks.Request request = new Tasks.Request(Set.of(PROCESS), false, limit, true, false);
         Tasks.Answer answer = roster.tasks()
                 .exchange(new Tasks.Exchange(
                         new Placement(PROCESS, "", now()),

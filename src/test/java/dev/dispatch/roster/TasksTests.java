@@ -73,7 +73,7 @@ class TasksTests {
     }
 
     private static Result success(String name, long token, String state, long next) {
-        return new Result(name, token, state(state), next, "", false, 7);
+        return new Result(name, token, state(state), next, "", Tasks.Outcome.COMPLETED, 7);
     }
 
     private Task task(String name) {
@@ -154,7 +154,7 @@ class TasksTests {
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
         assertThat(task("Killer").paused()).isTrue();
         assertThat(Objects.requireNonNull(task("Killer").failure()).message())
-                .isEqualTo("Paused, as 3 processes in a row ended during this turn");
+                .isEqualTo("Paused, as an instance ended or ran out of memory during this turn, 3 times in a row");
 
         roster.tasks().steer(UUID.randomUUID(), WorkerSelection.matching(""), Steering.RESUME, now);
         begin(GOTHAM);
@@ -365,7 +365,10 @@ class TasksTests {
     @Test
     void lastFailureStaysAfterASuccess() {
         enlist("Ada");
-        exchange(GOTHAM, 0, List.of(new Result("Ada", begin(GOTHAM), null, now, "Out of order", false, 7)));
+        exchange(
+                GOTHAM,
+                0,
+                List.of(new Result("Ada", begin(GOTHAM), null, now, "Out of order", Tasks.Outcome.FAILED, 7)));
         assertThat(task("Ada").isFailing()).isTrue();
         now += 500;
         takeTurn("Ada", 1_000);

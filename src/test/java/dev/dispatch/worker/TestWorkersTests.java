@@ -208,6 +208,22 @@ class TestWorkersTests {
     }
 
     @Test
+    void workerThatFillsTheHeapIsPaused() {
+        TestWorkers<String> workers = new TestWorkers<>(
+                (state, turn) -> {
+                    log.add(state);
+                    throw new OutOfMemoryError();
+                },
+                String.class,
+                START);
+        workers.enlist("Ada", "greedy");
+        workers.pass(Duration.ofDays(1));
+        assertThat(log).hasSize(3);
+        assertThat(workers.find("Ada").orElseThrow().paused()).isTrue();
+        assertThat(workers.find("Ada").orElseThrow().lastFailure()).contains("ran out of memory");
+    }
+
+    @Test
     void turnChoosesTheNextOneOrTheLast() {
         TestWorkers<Counter> workers = new TestWorkers<>(
                 (state, turn) -> {

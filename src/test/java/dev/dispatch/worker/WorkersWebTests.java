@@ -163,7 +163,7 @@ class WorkersWebTests {
             GET    | /devices?page=-1            | 400 | page must be 0 to 42949671, not -1
             GET    | /devices?size=501           | 400 | size must be 1 to 500, not 501
             GET    | /devices?sort=name,up       | 400 | sort must be a field, optionally with asc or desc
-            GET    | /devices?sort=health        | 400 | Workers are sorted by one of [name, center
+            GET    | /devices?sort=colour        | 400 | Workers are sorted by one of [name, center
             GET    | /devices?serach=a           | 400 | Unknown parameter 'serach'; allowed: page, search, size, sort
             GET    | /devices?size=1&size=2      | 400 | Parameter 'size' must be given only once
             GET    | /devices/                   | 400 | Required parameter 'name' is not present
