@@ -144,6 +144,7 @@ class ArchitectureTest {
                     "org.springframework.boot.autoconfigure.condition",
                     "org.springframework.boot.availability",
                     "org.springframework.boot.context..",
+                    "org.springframework.boot.convert",
                     "org.springframework.boot.diagnostics",
                     "org.springframework.boot.logging",
                     "org.springframework.context..",

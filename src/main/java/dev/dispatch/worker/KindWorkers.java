@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +59,7 @@ class KindWorkers<S> implements Workers<S> {
 
     @Override
     public boolean enlist(String name, S state) {
-        return enlist(Map.of(name, state)) > 0;
+        return enlist(Collections.singletonMap(name, state)) > 0;
     }
 
     @Override
@@ -69,7 +70,7 @@ class KindWorkers<S> implements Workers<S> {
         Map<Integer, List<Tasks.Result>> chunk = new HashMap<>();
         for (Map.Entry<String, S> entry : states.entrySet()) {
             String name = new WorkerName(entry.getKey()).value();
-            S state = entry.getValue();
+            S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + name + " is null");
             long dueAt = kind.schedule(state).first(now, (double) place / states.size());
             byte[] json = kind.write(state);
             if (place == 0) {
@@ -173,7 +174,12 @@ class KindWorkers<S> implements Workers<S> {
                     worker.enlistedAt(),
                     task.version(),
                     kind.write(after, before),
-                    kind.schedule(after).afterUpdate(task.lastDueAt(), task.turnDueAt(worker.nextTurnAt()), now),
+                    kind.schedule(after)
+                            .afterUpdate(
+                                    kind.schedule(before.state()),
+                                    task.lastDueAt(),
+                                    task.turnDueAt(worker.nextTurnAt()),
+                                    now),
                     now);
             Tasks.Update result = Tasks.Update.values()[execute(named(name), update)];
             if (result == Tasks.Update.MADE) {

@@ -12,7 +12,8 @@ import org.springframework.scheduling.support.CronExpression;
 
 /** Says when turns are due. If several turns are missed, one late turn replaces them. */
 public final class Schedule {
-    private static final Schedule ONCE = new Schedule((last, now, changed) -> changed ? now : Roster.NEVER, 0, false);
+    private static final Schedule ONCE =
+            new Schedule((last, now, changed) -> changed ? now : Roster.NEVER, 0, false, Roster.NEVER);
 
     private static final long MIN_STEP_MILLIS = 250;
     private static final long MAX_STEP_MILLIS = 500;
@@ -32,21 +33,25 @@ public final class Schedule {
     private final long interval;
     private final boolean isCron;
 
-    private Schedule(Rule rule, long interval, boolean isCron) {
+    /** Of {@link #at}; else {@link Roster#NEVER}. */
+    private final long time;
+
+    private Schedule(Rule rule, long interval, boolean isCron, long time) {
+        this.time = time;
         this.isCron = isCron;
         this.rule = rule;
         this.interval = interval;
     }
 
-    /** One turn at once after the worker is enlisted or updated. */
+    /** One turn immediately after the worker is enlisted or updated. */
     public static Schedule once() {
         return ONCE;
     }
 
-    /** One turn at this time, or at once if it is in the past. None if the last turn was due at this time or later. */
+    /** One turn at this time, or immediately if it is in the past. After a turn, only a later time counts; an update can set any other. */
     public static Schedule at(Instant time) {
         long due = time.isAfter(Instant.ofEpochMilli(Roster.NEVER)) ? Roster.NEVER : time.toEpochMilli();
-        return new Schedule((last, now, changed) -> due > last ? due : Roster.NEVER, 0, false);
+        return new Schedule((last, now, changed) -> due > last ? due : Roster.NEVER, 0, false, due);
     }
 
     /** The first turn at once, and then one in each interval. The second turn can come up to half a second early. */
@@ -67,16 +72,17 @@ public final class Schedule {
                     return changed ? now : next + ((now - next) / millis + 1) * millis;
                 },
                 millis,
-                false);
+                false,
+                Roster.NEVER);
     }
 
     /**
      * Turns at the times of a cron expression of Spring, such as {@code 0 30 2 * * *} for half past two. If the clocks skip a time, its turn
-     * comes as much later; if they repeat a time, it has one turn.
+     * is delayed by the length of the gap; if they repeat a time, it has one turn.
      */
     public static Schedule cron(String expression, ZoneId zone) {
         CronExpression times = CronExpression.parse(expression);
-        return new Schedule((last, now, changed) -> next(times, zone, Math.max(last, now)), 0, true);
+        return new Schedule((last, now, changed) -> next(times, zone, Math.max(last, now)), 0, true, Roster.NEVER);
     }
 
     private static long next(CronExpression times, ZoneId zone, long after) {
@@ -104,9 +110,13 @@ public final class Schedule {
         return interval == 0 ? due : Math.max(due, roundDown(due + (long) (interval * place), interval));
     }
 
-    /** When a worker is due after an update; {@code dueAt} is its deadline before. A time of cron that is overdue keeps its turn. */
-    long afterUpdate(long lastDueAt, long dueAt, long now) {
-        return rule.next(lastDueAt, isCron ? Math.min(now, dueAt - 1) : now, true);
+    /** When a worker is due after an update; it had the schedule {@code before}, and the deadline {@code dueAt}. */
+    long afterUpdate(Schedule before, long lastDueAt, long dueAt, long now) {
+        if (time != Roster.NEVER && time != before.time) {
+            return time;
+        }
+        return rule.next(
+                lastDueAt, isCron ? Math.min(now, dueAt - 1) : now, true); // an overdue time of cron keeps its turn
     }
 
     /** When a worker is due after the turn with this deadline. */

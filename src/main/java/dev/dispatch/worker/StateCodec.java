@@ -59,7 +59,10 @@ final class StateCodec<S> {
                         true);
             }
         } catch (JacksonException e) {
-            throw new IllegalStateException("This version cannot read the state: " + e.getOriginalMessage(), e);
+            throw new IllegalStateException(
+                    "Cannot read the state as %s: %s"
+                            .formatted(reader.getValueType().getRawClass().getSimpleName(), e.getOriginalMessage()),
+                    e);
         }
     }
 

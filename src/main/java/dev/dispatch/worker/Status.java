@@ -4,9 +4,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker between two turns.
+ * A snapshot of a worker.
  *
- * @param center the city of the instance where the worker lives
+ * @param center the name of the instance that owns the worker, such as Gotham
  * @param nextTurn null if none is due before somebody updates or runs the worker
  * @param lastFailure why the last attempt of the present turn failed; null if none has
  */

@@ -52,7 +52,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
 
     private static <S> WorkerKind<S> kind(Worker<S> worker, Class<S> state) {
         JsonMapper mapper = JsonMapper.builder().findAndAddModules().build();
-        WorkerSettings defaults = new Binder().bindOrCreate("", WorkerSettings.class);
+        WorkerSettings defaults = WorkerSettings.of(new Binder(List.of()), "test");
         return new WorkerKind<>("test", () -> worker, new StateCodec<>(mapper, mapper.constructType(state)), defaults);
     }
 
@@ -61,7 +61,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
         return Instant.ofEpochMilli(now.get());
     }
 
-    /** Takes all turns that are due until then, each at its deadline. */
+    /** Advances the clock, and runs each due turn at its deadline. */
     public void pass(Duration time) {
         long end = now.get() + time.toMillis();
         for (long next = roster.nextBeatAt(); next <= end; next = roster.nextBeatAt()) {

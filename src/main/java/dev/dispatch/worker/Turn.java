@@ -11,6 +11,7 @@ public interface Turn {
     /** A UUID that is the same in every attempt of this turn, for example for the header {@code Idempotency-Key}. */
     String id();
 
+    /** The time for which this turn was scheduled; the same in every attempt. */
     Instant dueAt();
 
     /** The time since the first attempt of this turn; zero in the first one. */

@@ -18,7 +18,8 @@ package dev.dispatch.worker;
  * }
  * }</pre>
  *
- * <p>One attempt of a worker runs at a time, and others run in parallel, so the bean must be thread-safe.
+ * <p>Different workers run in parallel, so the bean must be thread-safe. The attempts of one worker overlap only after a freeze or a
+ * network split.
  *
  * @param <S> the state: a record, or any other immutable type that Jackson can write and read
  */
@@ -27,8 +28,8 @@ public interface Worker<S> {
      * Takes one turn, which may block, and returns the new state. After an exception, the worker keeps its state, and the turn is retried with
      * growing pauses.
      *
-     * <p>The new state is kept exactly once. What the turn does elsewhere can happen twice, if an instance is lost in the middle: pass
-     * {@link Turn#id} to whoever can recognize a repetition.
+     * <p>The new state is committed exactly once. What the turn does elsewhere can happen twice, if an instance is lost in the middle: pass
+     * {@link Turn#id} as an idempotency key.
      */
     S turn(S state, Turn turn) throws Exception;
 

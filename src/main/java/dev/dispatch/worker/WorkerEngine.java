@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import com.hazelcast.cluster.Cluster;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleService;
 import dev.dispatch.cluster.Centers;
@@ -132,10 +133,14 @@ final class WorkerEngine implements SmartLifecycle {
         boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED
                 || kinds.values().stream().anyMatch(kind -> kind.settings().awaitStore());
         store.ifPresent(opened -> opened.start(rosters, isAwaited));
+        Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
         log.info(
-                "{} runs the workers of {}",
+                "{} runs the workers of {} in the cluster {}, at {}; other instances: {}",
                 center.getBean(Centers.class).self().city(),
-                String.join(", ", workers.keySet()));
+                String.join(", ", workers.keySet()),
+                properties.cluster().name(),
+                cluster.getLocalMember().getAddress(),
+                cluster.getMembers().size() - 1);
         if (store.isEmpty()) {
             log.warn("Workers are lost when the last instance stops; dispatch.store.type=application keeps them in the "
                     + "database of the application");

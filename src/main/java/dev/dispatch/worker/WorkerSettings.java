@@ -1,8 +1,17 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
-import java.util.stream.Stream;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -18,16 +27,43 @@ import org.springframework.util.unit.DataSize;
  */
 record WorkerSettings(
         @DefaultValue("256") int limit,
-        @DefaultValue("1m") Duration timeout,
-        @DefaultValue("1s") Duration retryAfter,
-        @DefaultValue("1h") Duration maxRetryAfter,
+
+        @DefaultValue("1m") @DurationUnit(ChronoUnit.SECONDS)
+        Duration timeout,
+
+        @DefaultValue("1s") @DurationUnit(ChronoUnit.SECONDS)
+        Duration retryAfter,
+
+        @DefaultValue("1h") @DurationUnit(ChronoUnit.SECONDS)
+        Duration maxRetryAfter,
+
         @DefaultValue("64KB") DataSize maxState,
         @DefaultValue("false") boolean virtualThreads,
         @DefaultValue("false") boolean awaitStore) {
-    WorkerSettings {
-        if (limit < 1 || Stream.of(timeout, retryAfter, maxRetryAfter).anyMatch(time -> time.toMillis() < 1)) {
-            throw new IllegalArgumentException("limit, timeout, retry-after and max-retry-after must be positive");
-        }
+    /** Reads the settings of a kind, and refuses the start if one is unknown or not positive. */
+    static WorkerSettings of(Binder settings, String kind) {
+        String prefix =
+                ConfigurationPropertyName.adapt("dispatch.workers." + kind, '.').toString();
+        WorkerSettings bound = settings.bindOrCreate(
+                prefix,
+                Bindable.of(WorkerSettings.class),
+                new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+        Map.of(
+                        "limit", (long) bound.limit,
+                        "timeout", bound.timeout.toMillis(),
+                        "retry-after", bound.retryAfter.toMillis(),
+                        "max-retry-after", bound.maxRetryAfter.toMillis(),
+                        "max-state", bound.maxState.toBytes())
+                .forEach((name, value) -> {
+                    if (value < 1) {
+                        String setting = prefix + "." + name;
+                        throw new StartRefusedException("%s=%s: must be positive"
+                                .formatted(
+                                        setting,
+                                        settings.bind(setting, String.class).get()));
+                    }
+                });
+        return bound;
     }
 
     /** The pause after so many failed attempts. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
  * <p>Names have 1 to 64 characters. Every method can throw a {@link RegistryUnavailableException} if the other instances do not answer
- * within ten seconds. A change is kept once its method has returned.
+ * within ten seconds. When a method returns, its change survives the loss of one of several instances.
  */
 public interface Workers<S> {
     /** Enlists a worker, and returns false if the name is taken. */
@@ -27,18 +27,18 @@ public interface Workers<S> {
     Stream<Status<S>> stream();
 
     /**
-     * Changes the state of a worker between two turns, and returns the new state. The change runs at the caller, more than once if somebody
-     * else changes the worker meanwhile. Waits for a running turn, unless the caller is itself in a turn.
+     * Changes the state of a worker between two turns, and returns the new state. The function runs in the calling thread and is retried
+     * on a conflict, so it must have no side effects. Waits for a running turn, up to the timeout of the kind.
      *
      * @throws NoSuchElementException if there is no such worker
-     * @throws IllegalStateException if the caller is in a turn, and the worker takes one: two could wait for each other
+     * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each other
      */
     S update(String name, UnaryOperator<S> change);
 
     /** Makes the next turn due now, and returns false if there is no such worker or it is paused. */
     boolean run(String name);
 
-    /** Lets a worker take no more turns, and returns false if there is none of this name. */
+    /** Pauses a worker until {@link #resume}, and returns false if there is none of this name. */
     boolean pause(String name);
 
     /** Ends a pause, and returns false if there is no such worker. */

@@ -19,7 +19,6 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
@@ -118,11 +117,7 @@ class WorkersAutoConfiguration {
     private static <S> Workers<S> workers(ConfigurableListableBeanFactory beans, String kind, ResolvableType state) {
         JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
                 .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
-        WorkerSettings settings = Binder.get(beans.getBean(ConfigurableEnvironment.class))
-                .bindOrCreate(
-                        ConfigurationPropertyName.adapt("dispatch.workers." + kind, '.')
-                                .toString(),
-                        WorkerSettings.class);
+        WorkerSettings settings = WorkerSettings.of(Binder.get(beans.getBean(ConfigurableEnvironment.class)), kind);
         return beans.getBean(WorkerEngine.class)
                 .add(new WorkerKind<>(
                         kind,

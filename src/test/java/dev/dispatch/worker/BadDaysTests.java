@@ -170,6 +170,15 @@ class BadDaysTests {
     }
 
     @Test
+    void wrongSettingsOfAKindAreRefused() {
+        assertThatThrownBy(() -> start("--dispatch.workers.jobs.limit=-1"))
+                .hasRootCauseMessage("dispatch.workers.jobs.limit=-1: must be positive");
+        assertThatThrownBy(() -> start("--dispatch.workers.jobs.timout=5s"))
+                .rootCause()
+                .hasMessageContaining("dispatch.workers.jobs.timout");
+    }
+
+    @Test
     void turnWaitsForTheStoreIfItsKindAsks(CapturedOutput log, @TempDir Path folder) throws SQLException {
         Path file = folder.resolve("workers.db");
         String[] store = {

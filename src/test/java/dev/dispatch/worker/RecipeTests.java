@@ -49,6 +49,30 @@ class RecipeTests {
     }
 
     @Test
+    void updateCanMoveATimeBeforeTheLastTurn() {
+        Instant start = Instant.parse("2027-01-01T00:00:00Z");
+        List<Instant> turns = new ArrayList<>();
+        Worker<Instant> alarm = new Worker<>() {
+            @Override
+            public Instant turn(Instant time, Turn turn) {
+                turns.add(turn.dueAt());
+                return time;
+            }
+
+            @Override
+            public Schedule schedule(Instant time) {
+                return Schedule.at(time);
+            }
+        };
+        TestWorkers<Instant> alarms = new TestWorkers<>(alarm, Instant.class, start);
+        alarms.enlist("Ada", start.plusSeconds(10));
+        alarms.pass(Duration.ofDays(1));
+        alarms.update("Ada", time -> start);
+        alarms.pass(Duration.ofDays(1));
+        assertThat(turns).containsExactly(start.plusSeconds(10), start);
+    }
+
+    @Test
     void webhookIsRetriedForADay() {
         TestWorkers<String> calls = new TestWorkers<>(
                 (call, turn) -> {

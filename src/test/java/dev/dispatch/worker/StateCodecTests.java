@@ -107,7 +107,7 @@ class StateCodecTests {
     void unknownConstantIsExplainedInOneLine() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> next.read("{\"plan\":\"GOLD\"}".getBytes(StandardCharsets.UTF_8)))
-                .withMessageStartingWith("This version cannot read the state: ")
+                .withMessageStartingWith("Cannot read the state as NewCustomer: ")
                 .withMessageContaining("GOLD")
                 .withMessageNotContaining("\n");
     }
