@@ -29,6 +29,8 @@ final class RestartScenario extends Scenario {
                         new Column("lost", "turns lost and begun again", 0),
                         new Column("again", "the last of them after s", 2),
                         new Column("againWorst", "worst", 2),
+                        new Column("request", "its request arrived after s", 2),
+                        new Column("requestWorst", "worst", 2),
                         new Column("latest", "latest other turn s", 2),
                         new Column("latestWorst", "worst", 2),
                         new Column("joinLatest", "latest turn during join s", 2),
@@ -39,8 +41,8 @@ final class RestartScenario extends Scenario {
                         new Column("repeat", "turns repeated without a kill", 0),
                         new Column("violations", "all violations", 0)),
                 WaitingCluster.LOAD_NOTE,
-                "Turns running: at all instances, at the signal. A lost turn has begun again when the server receives its retry; the time"
-                        + " counts from the kill.",
+                "Turns running: at all instances, at the signal. A lost turn has begun again when its method is called; its request also"
+                        + " waits for a new connection. Both times count from the kill.",
                 "The instance restarts when every worker has begun a turn without it. Whole: three members and all backups, counted"
                         + " from the start of the process. The next run begins when every worker has begun another turn.",
                 WaitingCluster.VIOLATIONS_NOTE);
@@ -89,6 +91,7 @@ final class RestartScenario extends Scenario {
                 .with("running", running)
                 .with("lost", figures.lost())
                 .with("again", figures.recoverySeconds())
+                .with("request", figures.requestSeconds())
                 .with("latest", figures.lateMillis().getMaxValue() / 1e3)
                 .with("end", end);
     }
@@ -111,7 +114,7 @@ final class RestartScenario extends Scenario {
             return row;
         }
         Measurements worst = new Measurements().with("runs", row.runs().size());
-        for (String key : List.of("again", "latest", "joinLatest")) {
+        for (String key : List.of("again", "request", "latest", "joinLatest")) {
             worst = worst.with(key + "Worst", row.values(key).max().orElse(Double.NaN));
         }
         return row.with(worst);

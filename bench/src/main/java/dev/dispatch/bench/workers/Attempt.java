@@ -8,8 +8,9 @@ package dev.dispatch.bench.workers;
  * @param id of the turn
  * @param process the process id of the instance
  * @param lateMillis time from the deadline to the start of the attempt
+ * @param beganAt the start of the attempt by {@link System#nanoTime()}, which the processes of one machine share
  */
-record Attempt(String worker, long counter, long parent, String id, long process, long lateMillis) {
+record Attempt(String worker, long counter, long parent, String id, long process, long lateMillis, long beganAt) {
     static Attempt parse(String path) {
         String[] parts = path.split("/", -1);
         return new Attempt(
@@ -18,10 +19,12 @@ record Attempt(String worker, long counter, long parent, String id, long process
                 Long.parseLong(parts[3]),
                 parts[4],
                 Long.parseLong(parts[5]),
-                Long.parseLong(parts[6]));
+                Long.parseLong(parts[6]),
+                Long.parseLong(parts[7]));
     }
 
     String path() {
-        return "/" + worker + "/" + counter + "/" + parent + "/" + id + "/" + process + "/" + lateMillis;
+        return "/" + worker + "/" + counter + "/" + parent + "/" + id + "/" + process + "/" + lateMillis + "/"
+                + beganAt;
     }
 }

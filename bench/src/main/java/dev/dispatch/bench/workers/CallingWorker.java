@@ -43,7 +43,8 @@ final class CallingWorker implements Worker<CallingWorker.State> {
     @Override
     public State turn(State state, Turn turn) throws IOException {
         long late = System.currentTimeMillis() - turn.dueAt().toEpochMilli();
-        Attempt attempt = new Attempt(turn.name(), state.counter(), state.token(), turn.id(), process, late);
+        Attempt attempt =
+                new Attempt(turn.name(), state.counter(), state.token(), turn.id(), process, late, System.nanoTime());
         return new State(state.counter() + 1, Long.parseLong(get(attempt.path())));
     }
 

@@ -24,6 +24,7 @@ public final class TurnChecker {
     private long waitedNanos;
     private long lost;
     private long recoveryNanos;
+    private long requestNanos;
 
     /** An attempt that the server has received. */
     static final class Call {
@@ -47,8 +48,10 @@ public final class TurnChecker {
      * @param waitedSeconds the total duration of the attempts that have ended
      * @param lost turns of killed instances that have begun again
      * @param recoverySeconds the longest time from a kill until such a turn began again; NaN without one
+     * @param requestSeconds the same until the server had its request
      */
-    public record Figures(Histogram lateMillis, double waitedSeconds, long lost, double recoverySeconds) {}
+    public record Figures(
+            Histogram lateMillis, double waitedSeconds, long lost, double recoverySeconds, double requestSeconds) {}
 
     /**
      * The violations of a period.
@@ -92,7 +95,8 @@ public final class TurnChecker {
             Long kill = killedAt.get(before.process());
             if (kill != null) {
                 lost++;
-                recoveryNanos = Math.max(recoveryNanos, second.beganAt - kill);
+                recoveryNanos = Math.max(recoveryNanos, after.beganAt() - kill);
+                requestNanos = Math.max(requestNanos, second.beganAt - kill);
             }
         } else if (after.counter() == before.counter() + 1) {
             require(after.parent() == first.token, Violation.FORK, first, second);
@@ -163,12 +167,17 @@ public final class TurnChecker {
 
     /** Returns the measurements since the last call. */
     public synchronized Figures takeFigures() {
-        Figures figures =
-                new Figures(lateness.copy(), waitedNanos / 1e9, lost, lost == 0 ? Double.NaN : recoveryNanos / 1e9);
+        Figures figures = new Figures(
+                lateness.copy(),
+                waitedNanos / 1e9,
+                lost,
+                lost == 0 ? Double.NaN : recoveryNanos / 1e9,
+                lost == 0 ? Double.NaN : requestNanos / 1e9);
         lateness.reset();
         waitedNanos = 0;
         lost = 0;
         recoveryNanos = 0;
+        requestNanos = 0;
         return figures;
     }
 

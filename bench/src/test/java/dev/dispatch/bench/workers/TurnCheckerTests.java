@@ -15,7 +15,8 @@ class TurnCheckerTests {
     private long now;
 
     private Call begin(long counter, long parent, long process) {
-        return checker.begin(new Attempt("Ada", counter, parent, "turn-" + counter, process, 20), now);
+        return checker.begin(
+                new Attempt("Ada", counter, parent, "turn-" + counter, process, 20, now - 100_000_000), now);
     }
 
     /** Takes a whole turn, and returns its token. */
@@ -53,7 +54,8 @@ class TurnCheckerTests {
         assertThat(violations()).isEmpty();
         TurnChecker.Figures figures = checker.takeFigures();
         assertThat(figures.lost()).isOne();
-        assertThat(figures.recoverySeconds()).isEqualTo(0.5);
+        assertThat(figures.recoverySeconds()).isEqualTo(0.4);
+        assertThat(figures.requestSeconds()).isEqualTo(0.5);
     }
 
     @Test
@@ -122,7 +124,7 @@ class TurnCheckerTests {
     void findsRetryWithNewId() {
         begin(0, 0, ONE);
         checker.killed(ONE, now);
-        checker.begin(new Attempt("Ada", 0, 0, "new", OTHER, 0), now);
+        checker.begin(new Attempt("Ada", 0, 0, "new", OTHER, 0, now), now);
 
         assertThat(violations()).isEqualTo(Map.of(Violation.ID, 1L));
     }
@@ -130,7 +132,7 @@ class TurnCheckerTests {
     @Test
     void findsNewTurnWithOldId() {
         long token = turn(0, 0, ONE);
-        checker.begin(new Attempt("Ada", 1, token, "turn-0", ONE, 0), now);
+        checker.begin(new Attempt("Ada", 1, token, "turn-0", ONE, 0, now), now);
 
         assertThat(violations()).isEqualTo(Map.of(Violation.ID, 1L));
     }
