@@ -37,7 +37,7 @@ final class WorkersScenario extends Scenario {
                         new Column("p50", "late p50 ms", 0),
                         new Column("p99", "late p99 ms", 0),
                         new Column("latest", "latest ms", 0)),
-                "Measured two minutes after the last creation.",
+                "Measured after a warm-up as long as four windows.",
                 "Dispatch keeps one backup of each state in memory. db-scheduler polls PostgreSQL with lock-and-fetch, 20 threads an"
                         + " instance.");
     }
