@@ -95,6 +95,11 @@ public record Task(
         return Long.hashCode(version);
     }
 
+    /** Tells whether the task has changed. The version alone does not: both sides of a split can reach the same one. */
+    public long revision() {
+        return version ^ ((long) Arrays.hashCode(state) << Integer.SIZE);
+    }
+
     /** How many attempts of the present turn have failed. */
     public int failedAttempts() {
         return failure == null ? 0 : failure.attempts();

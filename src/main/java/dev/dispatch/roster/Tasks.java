@@ -281,10 +281,10 @@ public final class Tasks {
     /**
      * Replaces the state of a worker between two turns. A repeated command changes nothing and returns the same.
      *
-     * @param enlistedAt of the worker that was read, as is {@code version}
+     * @param enlistedAt of the worker that was read, as is its {@link Task#revision}
      */
     public Update update(
-            UUID command, String name, long enlistedAt, long version, byte[] state, long nextTurnAt, long now) {
+            UUID command, String name, long enlistedAt, long revision, byte[] state, long nextTurnAt, long now) {
         if (roster.processed.answerTo(command, now) != null) {
             return Update.MADE;
         }
@@ -293,7 +293,7 @@ public final class Tasks {
             return Update.OUTDATED;
         }
         Task task = workers.tasks[slot];
-        if (task.attempt() != null || task.version() != version) {
+        if (task.attempt() != null || task.revision() != revision) {
             workers.tasks[slot] = task.held(now + HOLD_MILLIS);
             return task.attempt() != null ? Update.BUSY : Update.OUTDATED;
         }

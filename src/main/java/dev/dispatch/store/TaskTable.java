@@ -65,7 +65,7 @@ final class TaskTable extends Database implements Dialect.Upsert {
         return COLUMNS;
     }
 
-    /** A version replaces an earlier one, and after a merge an equal one. An end is final. */
+    /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
     @Override
     public String sql(String source, List<String> parameters) {
         List<String> changes = COLUMNS.stream()
@@ -75,7 +75,7 @@ final class TaskTable extends Database implements Dialect.Upsert {
         return """
                 INSERT INTO dispatch_workers AS old (%s) %s (%s) ON CONFLICT (kind, roster, name) DO UPDATE SET %s \
                 WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at \
-                AND old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR excluded.version >= old.version)""".formatted(
+                AND old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))""".formatted(
                         String.join(", ", COLUMNS), source, String.join(", ", parameters), String.join(", ", changes));
     }
 

@@ -172,7 +172,7 @@ class KindWorkers<S> implements Workers<S> {
                     UUID.randomUUID(),
                     worker.name(),
                     worker.enlistedAt(),
-                    task.version(),
+                    task.revision(),
                     kind.write(after, before),
                     kind.schedule(after)
                             .afterUpdate(

@@ -183,22 +183,30 @@ class TasksTests {
         long token = begin(GOTHAM);
         UUID command = UUID.randomUUID();
         Tasks tasks = roster.tasks();
-        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").version(), state("updated"), now, now))
+        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").revision(), state("updated"), now, now))
                 .isEqualTo(Update.BUSY);
-        long before = task("Ada").version();
+        long before = task("Ada").revision();
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
                         .due())
                 .as("the update has a second")
                 .isEmpty();
         assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), now, now))
                 .isEqualTo(Update.OUTDATED);
-        long version = task("Ada").version();
+        long version = task("Ada").revision();
         for (int repeated = 0; repeated < 2; repeated++) {
             assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), now, now))
                     .isEqualTo(Update.MADE);
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
         begin(GOTHAM);
+    }
+
+    @Test
+    void updateOfAnotherStateWithTheSameVersionIsOutdated() {
+        enlist("Ada");
+        long ofOtherSide = new Task(state("other"), task("Ada").version()).revision();
+        assertThat(roster.tasks().update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), now, now))
+                .isEqualTo(Update.OUTDATED);
     }
 
     @Test
@@ -250,7 +258,7 @@ class TasksTests {
 
     private void update(String name, String state) {
         assertThat(roster.tasks()
-                        .update(UUID.randomUUID(), name, 1_000, task(name).version(), state(state), now, now))
+                        .update(UUID.randomUUID(), name, 1_000, task(name).revision(), state(state), now, now))
                 .isEqualTo(Update.MADE);
     }
 

@@ -103,6 +103,14 @@ class TaskTableTests {
     }
 
     @Test
+    void lateSaveDoesNotLowerTheTurnThatAMergeHasRaised() {
+        WorkerSnapshot before = worker("Ada", 7, "7", null, 0);
+        table.save("sites", 5, List.of(new WorkerSnapshot("Ada", before.state(), NOW, 9, Roster.NEVER, 0, null)));
+        table.save("sites", 5, List.of(before));
+        assertThat(table.load("sites", 5, NOW).find("Ada")).returns(9, WorkerSnapshot::turns);
+    }
+
+    @Test
     void missingWorkersEndAndOldEndsAreDeleted() {
         table.save("sites", 5, List.of(worker("Ada", 1, "1", null, 0), worker("Bob", 1, "1", null, 0)));
         table.endMissing("sites", 5, Set.of("Bob"), NOW + 1);

@@ -11,6 +11,7 @@ import dev.dispatch.roster.Task;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.WorkerSnapshot;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
 /** What {@code TaskStore} and {@code TaskTable} do, with a database that is slow or away at times. */
 final class SimulatedStore {
     private static final long FLUSH_MILLIS = 15_000;
+    private static final Comparator<WorkerSnapshot> ORDER = Comparator.<WorkerSnapshot>comparingLong(
+                    row -> task(row).version())
+            .thenComparingInt(WorkerSnapshot::turns);
 
     final Map<String, WorkerSnapshot> rows = new TreeMap<>();
     long awayUntil;
@@ -94,8 +98,7 @@ final class SimulatedStore {
 
     private static WorkerSnapshot upsert(WorkerSnapshot old, WorkerSnapshot next) {
         boolean replaces = next.enlistedAt() == old.enlistedAt()
-                ? old.lives()
-                        && (!next.lives() || task(next).version() >= task(old).version())
+                ? old.lives() && (!next.lives() || ORDER.compare(next, old) >= 0)
                 : next.enlistedAt() > old.enlistedAt();
         return replaces ? next : old;
     }

@@ -232,9 +232,14 @@ final class WorkerInvariants {
             require(Invariant.TURN_IS_COMMITTED_ONCE, !side.history.contains(turn(worker)), () -> describe(worker));
             require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !task(worker).paused(), () -> describe(worker));
             WorkerSnapshot row = world.store.rows.get(worker.name());
+            // A crashed owner may have saved the result of this very turn before its backup had it
+            Origin stored = row == null ? null : origin(row);
+            boolean isAhead = stored != null
+                    && stored.parent() != null
+                    && stored.parent().stamp() == origin(worker).stamp();
             // After a split, the store may hold the state of the other side, which then replaces this one
-            boolean isSaved =
-                    row != null && (origin(row).stamp() == origin(worker).stamp() || wasDivided(VirtualTime.START));
+            boolean isSaved = stored != null
+                    && (stored.stamp() == origin(worker).stamp() || isAhead || wasDivided(VirtualTime.START));
             require(
                     Invariant.TURN_AWAITS_THE_STORE,
                     !world.settings.awaitStore() || isSaved,

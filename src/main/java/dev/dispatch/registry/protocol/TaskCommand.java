@@ -31,12 +31,13 @@ public interface TaskCommand<R> extends RosterCommand<R> {
 
     /** Replaces the state of a worker; see {@link Tasks#update}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    record UpdateTask(UUID command, String name, long enlistedAt, long version, byte[] state, long nextTurnAt, long now)
+    record UpdateTask(
+            UUID command, String name, long enlistedAt, long revision, byte[] state, long nextTurnAt, long now)
             implements TaskCommand<Integer> {
         /** Answers the place of the {@link Tasks.Update}. */
         @Override
         public Integer run(Tasks tasks) {
-            return tasks.update(command, name, enlistedAt, version, state, nextTurnAt, now)
+            return tasks.update(command, name, enlistedAt, revision, state, nextTurnAt, now)
                     .ordinal();
         }
     }
