@@ -225,6 +225,13 @@ public final class TaskStore {
                 .forEach((key, changes) -> table.save(kind, key, changes.workers()));
     }
 
+    /** In the store an end is final, so no crash may take it back. A command that changes nothing reaches the backups after it. */
+    private static void awaitBackupsOfEnds(Rosters rosters, int key, UnsavedChanges changes) {
+        if (!changes.workers().stream().allMatch(WorkerSnapshot::lives)) {
+            await(rosters.markSaved(key, 0, false));
+        }
+    }
+
     /** Saves the next changes of a roster, and returns whether more can follow at once. */
     private boolean save(String kind, Rosters rosters, int key) {
         UnsavedChanges changes =
@@ -232,6 +239,7 @@ public final class TaskStore {
         if (changes == null) {
             return false;
         }
+        awaitBackupsOfEnds(rosters, key, changes);
         table.save(kind, key, changes.workers());
         return Boolean.TRUE.equals(await(rosters.markSaved(key, changes.upTo(), false)))
                 && changes.upTo() < changes.end();
@@ -243,6 +251,7 @@ public final class TaskStore {
         Roster roster = rosters.copy(key);
         if (roster != null) {
             UnsavedChanges changes = roster.unsaved(Integer.MAX_VALUE);
+            awaitBackupsOfEnds(rosters, key, changes);
             List<WorkerSnapshot> living = roster.living();
             Stream<WorkerSnapshot> unlisted = living.stream()
                     .filter(worker ->

@@ -84,11 +84,18 @@ final class SimulatedStore {
         workers.removeIf(
                 worker -> !changes.incomplete() && worker.nextTurnAt() > time.now() + 2 * Tasks.MERGED_TURNS_MILLIS);
         workers.addAll(changes.workers());
-        query(center, () -> {
+        Runnable save = () -> query(center, () -> {
             workers.forEach(worker -> rows.merge(worker.name(), worker, SimulatedStore::upsert));
             MarkSaved saved = new MarkSaved(center.id, changes.end(), changes.incomplete());
             world.cluster.submit(center, key, partition -> saved, marked -> next.run(), next);
         });
+        if (workers.stream().allMatch(WorkerSnapshot::lives)) {
+            save.run();
+        } else {
+            Runnable again = isLast ? () -> visit(center, center.own().iterator(), true, done) : next;
+            world.cluster.submit(
+                    center, key, partition -> new MarkSaved(center.id, 0, false), marked -> save.run(), again);
+        }
     }
 
     private void query(SimulatedCenter center, Runnable answered) {

@@ -96,6 +96,9 @@ final class WorkerInvariants {
      */
     private final Set<String> changedInDoubt = new HashSet<>();
 
+    /** Results that arrived after a stopping home had given up waiting for them, and so after its last save. Their turns run again. */
+    private final Set<String> changedAfterDrain = new HashSet<>();
+
     /** Counts splits, merges and crashes of all, which may undo acknowledged changes. */
     private int era;
 
@@ -154,6 +157,12 @@ final class WorkerInvariants {
     /** A command other than a merge was committed. */
     void changed(Side side, Map<String, WorkerSnapshot> before, Map<String, WorkerSnapshot> after) {
         before.forEach((name, old) -> {
+            SimulatedCenter home = side.partitions.get(world.key(name)).home;
+            if (home != null && home.isStopped && !home.hasDrained && !old.equals(after.get(name))) {
+                changedAfterDrain.add(name);
+            } else if (home != null && !home.isStopped) {
+                changedAfterDrain.remove(name);
+            }
             if (!isSame(old, after.get(name))) {
                 side.history.add(incarnation(old));
             }
@@ -232,19 +241,22 @@ final class WorkerInvariants {
             require(Invariant.TURN_IS_COMMITTED_ONCE, !side.history.contains(turn(worker)), () -> describe(worker));
             require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !task(worker).paused(), () -> describe(worker));
             WorkerSnapshot row = world.store.rows.get(worker.name());
-            // A crashed owner may have saved the result of this very turn before its backup had it
-            Origin stored = row == null ? null : origin(row);
-            boolean isAhead = stored != null
-                    && stored.parent() != null
-                    && stored.parent().stamp() == origin(worker).stamp();
             // After a split, the store may hold the state of the other side, which then replaces this one
-            boolean isSaved = stored != null
-                    && (stored.stamp() == origin(worker).stamp() || isAhead || wasDivided(VirtualTime.START));
+            boolean isSaved = row != null
+                    && (origin(row).stamp() == origin(worker).stamp()
+                            || isAhead(row, worker)
+                            || wasDivided(VirtualTime.START));
             require(
                     Invariant.TURN_AWAITS_THE_STORE,
                     !world.settings.awaitStore() || isSaved,
                     () -> describe(worker) + " runs, but the store has " + describe(row));
         }
+    }
+
+    /** A crashed owner may have saved the next state before its backup had it. */
+    private boolean isAhead(@Nullable WorkerSnapshot row, WorkerSnapshot worker) {
+        Origin parent = row == null ? null : origin(row).parent();
+        return parent != null && parent.stamp() == origin(worker).stamp();
     }
 
     void began(SimulatedCenter center, RunningTurn<?> turn, State state) {
@@ -444,9 +456,11 @@ final class WorkerInvariants {
         if (isGraceful) {
             world.store.rows.forEach((name, row) -> require(
                     Invariant.FULL_STOP_LOSES_NOTHING,
-                    !row.lives() || committed.containsKey(name),
+                    !row.lives() || committed.containsKey(name) || changedAfterDrain.contains(name),
                     () -> describe(row) + " returns"));
         }
+        committed.keySet().removeAll(changedAfterDrain);
+        changedAfterDrain.clear();
         committed.forEach((name, worker) -> {
             WorkerSnapshot row = world.store.rows.get(name);
             Supplier<String> both = () -> describe(worker) + " is stored as " + describe(row);
@@ -462,7 +476,7 @@ final class WorkerInvariants {
             } else if (time.now() - calmSince > SAVE_MILLIS) {
                 require(
                         Invariant.FULL_CRASH_LOSES_LITTLE,
-                        lostMillis(origin(worker), stored) <= Tasks.MERGED_TURNS_MILLIS,
+                        isAhead(row, worker) || lostMillis(origin(worker), stored) <= Tasks.MERGED_TURNS_MILLIS,
                         both);
             }
         });
