@@ -24,6 +24,18 @@ groups:
         annotations:
           summary: "Split brain: {{ $value }} centers answer, but one of them sees fewer"
 
+      - alert: CenterAlone
+        expr: dispatch_center_alone == 1
+        for: 1m
+        annotations:
+          summary: "{{ $labels.instance }} finds no other center"
+
+      - alert: CenterDrained
+        expr: dispatch_center_drained == 1
+        for: 4h
+        annotations:
+          summary: "{{ $labels.instance }} has been drained for four hours"
+
       - alert: BackupsNotSafe
         expr: min(dispatch_backups_safe) == 0
         for: 1m

@@ -34,6 +34,33 @@ tests:
       - expr: ALERTS
         eval_time: 5m
 
+  - name: a center is alone, and another stays drained
+    interval: 1m
+    input_series:
+      - series: dispatch_center_alone{instance="a"}
+        values: 0 1x10
+      - series: dispatch_center_drained{instance="b"}
+        values: 1x250
+    alert_rule_test:
+      - alertname: CenterAlone
+        eval_time: 90s
+      - alertname: CenterAlone
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels:
+              instance: a
+            exp_annotations:
+              summary: a finds no other center
+      - alertname: CenterDrained
+        eval_time: 3h
+      - alertname: CenterDrained
+        eval_time: 4h1m
+        exp_alerts:
+          - exp_labels:
+              instance: b
+            exp_annotations:
+              summary: b has been drained for four hours
+
   - name: no center answers
     interval: 5s
     input_series:

@@ -86,6 +86,12 @@ management:
           status:
             order: at-risk, up
             http-mapping.at-risk: 503
+        # For alarms: whether this center has found the others that it expects
+        cluster:
+          include: others
+          status:
+            order: alone, up
+            http-mapping.alone: 503
   # Released versions have these metrics of requests in progress
   metrics.observations.include-active-long-task-timer: true
   # Only the health of the center itself

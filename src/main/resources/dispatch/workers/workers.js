@@ -1,5 +1,6 @@
 // The console of an application's workers: opens the page that the URL names, refreshes it, and sends its actions
 import { base, get, pathOf, post } from "./api.js";
+import { showCenters } from "./centers.js";
 import { $, enable, isEnabled, reconcile, write } from "./dom.js";
 import { listPage } from "./list.js";
 import { count, number } from "./texts.js";
@@ -31,6 +32,7 @@ async function refresh() {
   const start = performance.now();
   let pause = REFRESH_MILLIS;
   try {
+    if (!workerName) await showCenters(refresh); // first: without an active center, the other calls fail
     // The page of a worker shows no counts
     if (!kinds || !workerName) kinds = await get("workers");
     if (!kindName) return location.replace(new URL(pathOf((kinds.find((each) => each.failing) ?? kinds[0]).name), base));

@@ -18,6 +18,7 @@ import org.springframework.stereotype.Component;
 public class BackupSafety {
     private final HazelcastInstance hazelcast;
     private final BackgroundQuery<Set<UUID>> query;
+    private volatile boolean wereSafe;
 
     BackupSafety(HazelcastInstance hazelcast, TaskFailures failures) {
         this.hazelcast = hazelcast;
@@ -28,6 +29,11 @@ public class BackupSafety {
     public boolean areBackupsSafe() {
         Set<UUID> unsafe = unsafeWithin(500);
         return unsafe != null && unsafe.isEmpty();
+    }
+
+    /** Whether a check has found all backups safe since this center started. Rebalancing is complete then, too. */
+    public boolean wereBackupsSafe() {
+        return wereSafe || areBackupsSafe();
     }
 
     /** The ids of the centers whose superheroes lack a backup; null if the check fails or takes over 50 ms, or if this center has left. */
@@ -48,6 +54,7 @@ public class BackupSafety {
         PartitionService partitions = hazelcast.getPartitionService();
         Set<Member> members = hazelcast.getCluster().getMembers();
         if (partitions.isClusterSafe()) { // Asks all members in parallel; the next lines ask them in turn
+            wereSafe = true;
             return Set.of();
         }
         return members.stream()

@@ -37,11 +37,16 @@ public record Center(
         List<Takeover> takeovers,
         long lossAt,
         long maxHeap) {
-    /** A joining center holds no superheroes yet, and a lost one has left without a graceful shutdown. */
     public enum State {
+        /** Holds no workers yet. */
         JOINING,
         ACTIVE,
+        /** Gives its workers and backups away. */
+        DRAINING,
+        /** Holds no workers and no backups, but serves requests. */
+        DRAINED,
         LEAVING,
+        /** Has left without a graceful shutdown. */
         LOST
     }
 

@@ -37,6 +37,7 @@ class CenterConfiguration {
                             recordType("dispatch.takeover", Takeover.class),
                             recordType("dispatch.center-status", Center.class),
                             recordType("dispatch.shutdown-requested", CenterEvent.ShutdownRequested.class),
+                            recordType("dispatch.drain-requested", CenterEvent.DrainRequested.class),
                             Announcements.TYPE));
         };
     }

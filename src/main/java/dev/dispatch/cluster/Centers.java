@@ -26,13 +26,13 @@ import java.util.stream.Stream;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** The dispatch centers of the cluster. Each center holds this data itself, so only {@link #reserveShutdown} waits for another center. */
+/** The dispatch centers of the cluster. Each center holds this data itself, so only reservations wait for another center. */
 @Component
 public class Centers {
     /** How long the status of a center outlives it. */
     static final Duration RETENTION = Duration.ofMinutes(1);
 
-    /** Holds the ids of the members that are about to shut down. */
+    /** Holds the ids of the members that are about to shut down or drain. */
     static final String SHUTDOWNS = "shutdowns";
 
     private static final int KEPT_PROCESSES = 1_000;
@@ -95,7 +95,7 @@ public class Centers {
                         old -> !present.contains(old.id()) && !old.reportedAt().isAfter(since));
     }
 
-    /** All active and leaving centers, oldest first. A center that has just joined may be missing for a moment. */
+    /** All centers that have joined, oldest first. A center that has just joined may be missing for a moment. */
     public List<Center> all() {
         return members()
                 .flatMap(member ->
@@ -221,14 +221,17 @@ public class Centers {
         return self;
     }
 
-    /** Whether there are enough centers to take turns and to accept commands. */
+    /** Whether there are enough centers to take turns and to accept commands. Drained ones do not count. */
     public boolean areEnough() {
-        return members().count() >= minimum;
+        return cluster.getMembers().stream()
+                        .filter(member -> !member.isLiteMember())
+                        .count()
+                >= minimum;
     }
 
-    /** The minimum number of centers to take turns and to accept commands. */
-    public int minimum() {
-        return minimum;
+    /** Says what is wrong while there are not {@linkplain #areEnough enough} centers. */
+    public String shortage() {
+        return minimum == 1 ? "All remaining centers are drained" : "Fewer than %d centers are left".formatted(minimum);
     }
 
     /** The latest takeover that the present centers know. */
@@ -249,25 +252,56 @@ public class Centers {
      * are to be shut down at the same time, at most one reservation succeeds. This call waits for another center.
      */
     public boolean reserveShutdown(UUID id) {
+        return reserve(id, 1);
+    }
+
+    private boolean reserve(UUID id, int remaining) {
+        if (active().count() < remaining) {
+            return false; // perhaps no center is left to hold a reservation
+        }
         IMap<UUID, Boolean> reservations = hazelcast.getMap(SHUTDOWNS);
         Set<UUID> reserved = CityClaims.RETRY.invoke(() -> {
             reservations.set(id, true); // before the check, so that one of two simultaneous calls sees the other
             return reservations.keySet();
         });
-        boolean last = all().stream()
-                .filter(center -> center.state() == Center.State.ACTIVE)
-                .allMatch(center -> reserved.contains(center.id()));
-        if (last) {
+        boolean granted =
+                active().filter(center -> !reserved.contains(center.id())).count() >= remaining;
+        if (!granted) {
             reservations.delete(id);
         }
-        return !last;
+        return granted;
+    }
+
+    /** Ends the reservation of this center, which stays. */
+    void release() {
+        CityClaims.RETRY.invoke(() -> hazelcast.getMap(SHUTDOWNS).delete(self.id()));
+    }
+
+    /**
+     * Asks a center, this one or another, to give its workers away or to take workers again. Idempotent, and does not wait for that center.
+     *
+     * @throws DrainRefusedException if too few active centers would remain
+     */
+    public void setDrained(Center center, boolean drained) {
+        if (drained && center.state() == Center.State.ACTIVE && !reserve(center.id(), minimum)) {
+            String reason = minimum == 1
+                    ? "it is the last active center"
+                    : "DISPATCH_CLUSTER_MINIMUM_CENTERS=%d centers must stay active".formatted(minimum);
+            throw new DrainRefusedException(
+                    "Cannot drain %s: %s. Start or resume another center first.".formatted(center.city(), reason));
+        }
+        tell(center.id(), new CenterEvent.DrainRequested(drained));
     }
 
     /** Asks a center, this one or another, to shut down gracefully, without waiting. Returns false if there is none. */
     public boolean shutDown(UUID id) {
+        return tell(id, new CenterEvent.ShutdownRequested());
+    }
+
+    private boolean tell(UUID id, CenterEvent request) {
         List<Member> member =
                 members().filter(each -> each.getUuid().equals(id)).toList();
-        announcements.publishAt(member, new CenterEvent.ShutdownRequested());
+        announcements.publishAt(member, request);
         return !member.isEmpty();
     }
 
@@ -284,7 +318,16 @@ public class Centers {
         return cluster.getMembers().stream().map(Member::getUuid).collect(Collectors.toUnmodifiableSet());
     }
 
+    private Stream<Center> active() {
+        return all().stream().filter(center -> center.state() == Center.State.ACTIVE);
+    }
+
+    /** A lite member is drained, or it is still starting and has no other status than active. */
     private Stream<Member> members() {
-        return cluster.getMembers().stream().filter(member -> !member.isLiteMember());
+        return cluster.getMembers().stream()
+                .filter(member -> !member.isLiteMember()
+                        || status(member.getUuid())
+                                .filter(status -> status.state() != Center.State.ACTIVE)
+                                .isPresent());
     }
 }

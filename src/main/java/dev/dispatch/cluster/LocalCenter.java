@@ -137,12 +137,20 @@ public class LocalCenter {
         report(new CenterReport(clock.instant(), 0, 0, 0, 0, 0), List.of());
     }
 
-    synchronized void announceLeaving() {
-        state = Center.State.LEAVING;
+    public synchronized Center.State state() {
+        return state;
+    }
+
+    /** Changes the state and announces it. A center that is leaving stays so. */
+    synchronized void become(Center.State next) {
+        if (state == Center.State.LEAVING) {
+            return;
+        }
+        state = next;
         try {
             announce();
         } catch (HazelcastInstanceNotActiveException e) {
-            log.debug("The member has ended before it could announce that it leaves", e);
+            log.debug("The member has ended before it could announce that it is {}", next, e);
         }
     }
 

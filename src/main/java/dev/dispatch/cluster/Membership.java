@@ -40,6 +40,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     private final HazelcastInstance hazelcast;
     private final Centers centers;
     private final CityClaims claims;
+    private final AloneCheck alone;
     private final int backups;
     private final long patience;
     private final boolean choosesAddress;
@@ -56,12 +57,14 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             HazelcastInstance hazelcast,
             Centers centers,
             CityClaims claims,
+            AloneCheck alone,
             DispatchProperties properties,
             ApplicationEventPublisher events,
             TaskFailures failures) {
         this.hazelcast = hazelcast;
         this.centers = centers;
         this.claims = claims;
+        this.alone = alone;
         this.backups = properties.cluster().backups();
         this.patience = properties.cluster().failureDetection().dividedBy(CHECK_INTERVAL);
         this.choosesAddress = ListenAddress.bindAddress(properties).isAnyLocalAddress();
@@ -109,7 +112,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (running) {
-            centers.self().announceLeaving();
+            centers.self().become(Center.State.LEAVING);
         }
     }
 
@@ -177,6 +180,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             end("is no longer a member of the cluster");
         } else {
             checkAddress(centers.self());
+            alone.run();
         }
     }
 

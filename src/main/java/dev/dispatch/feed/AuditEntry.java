@@ -26,6 +26,8 @@ public record AuditEntry(
         TERMINATION_PLANNED("planned to terminate %s"),
         TERMINATION_UNDONE("undid plan %s"),
         CENTER_SHUT_DOWN("shut down %s"),
+        CENTER_DRAINED("drained %s"),
+        CENTER_RESUMED("resumed %s"),
         ACTUATOR_CALLED("called %s"),
         LOGGED_IN("logged in"),
         LOGIN_FAILED("failed to log in %s"),

@@ -1,8 +1,10 @@
 package dev.dispatch.feed;
 
+import static dev.dispatch.feed.FeedEvent.Type.CENTER_DRAINED;
 import static dev.dispatch.feed.FeedEvent.Type.CENTER_JOINED;
 import static dev.dispatch.feed.FeedEvent.Type.CENTER_LEFT;
 import static dev.dispatch.feed.FeedEvent.Type.CENTER_LOST;
+import static dev.dispatch.feed.FeedEvent.Type.CENTER_RESUMED;
 import static dev.dispatch.feed.FeedEvent.Type.REHOMED;
 
 import com.hazelcast.core.HazelcastInstance;
@@ -41,7 +43,8 @@ public class EventFeed {
     /** More falls than this since the last report become one event. */
     private static final int MAX_SINGLE_FALLS = 3;
 
-    private static final Set<FeedEvent.Type> CENTER_TYPES = Set.of(CENTER_JOINED, CENTER_LEFT, CENTER_LOST, REHOMED);
+    private static final Set<FeedEvent.Type> CENTER_TYPES =
+            Set.of(CENTER_JOINED, CENTER_LEFT, CENTER_LOST, CENTER_DRAINED, CENTER_RESUMED, REHOMED);
 
     private final EventLog<FeedEvent> heroEvents;
     private final EventLog<FeedEvent> centerEvents;
@@ -86,6 +89,16 @@ public class EventFeed {
     @EventListener
     void on(CenterEvent.CenterLost event) {
         add(FeedEvent.Type.CENTER_LOST, event.city() + " was lost", null, event.city());
+    }
+
+    @EventListener
+    void on(CenterEvent.CenterDrained event) {
+        add(CENTER_DRAINED, event.city() + " was drained", null, event.city());
+    }
+
+    @EventListener
+    void on(CenterEvent.CenterResumed event) {
+        add(CENTER_RESUMED, event.city() + " takes superheroes again", null, event.city());
     }
 
     @EventListener

@@ -20,6 +20,8 @@ public record FeedEvent(
         CENTER_JOINED("Joined"),
         CENTER_LEFT("Left"),
         CENTER_LOST("Lost"),
+        CENTER_DRAINED("Drained"),
+        CENTER_RESUMED("Resumed"),
         REHOMED("Takeover"),
         RESTORED("Restored"),
         ENLISTED("Enlisted"),

@@ -1,7 +1,9 @@
 package dev.dispatch.operations;
 
 import dev.dispatch.UnreadLog;
+import dev.dispatch.cluster.AloneCheck;
 import dev.dispatch.cluster.BackupSafety;
+import dev.dispatch.cluster.Center;
 import dev.dispatch.cluster.Centers;
 import dev.dispatch.cluster.LocalCenter;
 import dev.dispatch.patrol.PatrolMetrics;
@@ -24,7 +26,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class MetricsConfiguration {
     @Bean
-    MeterBinder centerMetrics(Centers centers, BackupSafety backups) {
+    MeterBinder centerMetrics(Centers centers, BackupSafety backups, AloneCheck alone) {
         return registry -> {
             Gauge.builder("dispatch.center", () -> 1)
                     .description("Always 1; the tag is the city of this center")
@@ -32,6 +34,12 @@ class MetricsConfiguration {
                     .register(registry);
             Gauge.builder("dispatch.centers", () -> centers.all().size())
                     .description("Centers in the cluster, as seen from here")
+                    .register(registry);
+            Gauge.builder("dispatch.center.alone", () -> alone.warning() == null ? 0 : 1)
+                    .description("1 if this center expects others and finds none, else 0")
+                    .register(registry);
+            Gauge.builder("dispatch.center.drained", () -> centers.self().state() == Center.State.DRAINED ? 1 : 0)
+                    .description("1 if this center is drained, else 0")
                     .register(registry);
             Gauge.builder("dispatch.backups.safe", () -> backups.areBackupsSafe() ? 1 : 0)
                     .description("1 if no backup is missing that a center could hold, else 0")

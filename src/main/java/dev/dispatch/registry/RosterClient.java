@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
+import dev.dispatch.cluster.Center;
 import dev.dispatch.cluster.Centers;
 import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.registry.protocol.RosterCommand;
@@ -176,8 +177,7 @@ public record RosterClient(
     }
 
     private RegistryUnavailableException tooFew(String effect) {
-        return new RegistryUnavailableException(
-                "Fewer than %d centers are left; %s".formatted(centers.minimum(), effect), null);
+        return new RegistryUnavailableException(centers.shortage() + "; " + effect, null);
     }
 
     private <R> R awaitLoaded(long start, int key, RosterQuery<R> query) {
@@ -217,6 +217,10 @@ public record RosterClient(
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
                     throw RegistryUnavailableException.leaving(e);
+                }
+                if (e.getCause() instanceof NoDataMemberInClusterException
+                        && centers.self().state() != Center.State.ACTIVE) {
+                    throw tooFew("resume or start a center");
                 }
                 boolean membersLeave = e.getCause() instanceof IndeterminateOperationStateException
                         || e.getCause() instanceof LocalMemberResetException

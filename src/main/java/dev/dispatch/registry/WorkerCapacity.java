@@ -32,6 +32,7 @@ class WorkerCapacity {
     /** A local read. */
     long workers() {
         LongSummaryStatistics heaps = centers.all().stream()
+                .filter(center -> center.state() == Center.State.ACTIVE)
                 .mapToLong(Center::maxHeap)
                 .filter(heap -> heap > 0)
                 .summaryStatistics();

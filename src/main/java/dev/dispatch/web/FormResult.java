@@ -7,6 +7,8 @@ public enum FormResult {
     UNDONE(true),
     LEAVING(true),
     LAST_LEAVING(true),
+    DRAINING(true),
+    RESUMING(true),
     LOGGED_IN(true),
     LOGGED_OUT(true),
     REFUSED(false),

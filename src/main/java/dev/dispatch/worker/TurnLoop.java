@@ -68,6 +68,7 @@ final class TurnLoop<S> {
     /** Whether a free thread need not wake the loop: the next step comes soon, and no turn waits for a thread. */
     private volatile boolean isBusy;
 
+    private volatile boolean isIdle;
     private volatile boolean isDrained;
     private volatile boolean isStopped;
 
@@ -108,6 +109,11 @@ final class TurnLoop<S> {
     /** Whether, after {@link #drain}, all turns have ended, and their rosters know it. */
     boolean isDrained() {
         return isDrained;
+    }
+
+    /** Whether this center has no rosters, and has delivered the results of all its turns. */
+    boolean isIdle() {
+        return isIdle;
     }
 
     void interruptTurns() {
@@ -168,6 +174,7 @@ final class TurnLoop<S> {
             pause = Math.min(pause, roster.untilNext(now));
         }
         isBusy = pause <= RETRY_MILLIS && ordered.stream().noneMatch(roster -> roster.isDue(now));
+        isIdle = rosters.isEmpty();
         isDrained = isDraining && ordered.stream().allMatch(RosterLink::isSettled);
         return Math.max(1, Math.min(pause, sweptAt + SWEEP_MILLIS - now));
     }

@@ -3,7 +3,9 @@ package dev.dispatch.worker;
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleService;
+import dev.dispatch.cluster.AloneCheck;
 import dev.dispatch.cluster.Centers;
+import dev.dispatch.cluster.Drain;
 import dev.dispatch.cluster.FreezeDetector;
 import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.cluster.member.MemberConfig;
@@ -107,6 +109,14 @@ final class WorkerEngine implements SmartLifecycle {
         return workers;
     }
 
+    Centers centers() {
+        return center.getBean(Centers.class);
+    }
+
+    AloneCheck alone() {
+        return center.getBean(AloneCheck.class);
+    }
+
     /** Null if there is no such kind. */
     @Nullable
     WorkerPager pager(String kind) {
@@ -128,6 +138,7 @@ final class WorkerEngine implements SmartLifecycle {
         DispatchProperties properties = center.getBean(DispatchProperties.class);
         store = TaskStore.open(properties, database, center.getBean(TaskFailures.class));
         kinds.values().forEach(kind -> start(kind, properties));
+        center.getBean(Drain.class).awaitTurns(() -> loops.values().stream().allMatch(TurnLoop::isIdle));
         Map<String, Rosters> rosters = new HashMap<>();
         clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
         boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED
@@ -136,7 +147,7 @@ final class WorkerEngine implements SmartLifecycle {
         Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
         log.info(
                 "{} runs the workers of {} in the cluster {}, at {}; other instances: {}",
-                center.getBean(Centers.class).self().city(),
+                centers().self().city(),
                 String.join(", ", workers.keySet()),
                 properties.cluster().name(),
                 cluster.getLocalMember().getAddress(),
@@ -155,8 +166,8 @@ final class WorkerEngine implements SmartLifecycle {
         }
         HazelcastInstance hazelcast = center.getBean(HazelcastInstance.class);
         TaskFailures failures = center.getBean(TaskFailures.class);
-        RosterClient client = RosterClient.ofTasks(
-                hazelcast, center.getBean(Centers.class), kind.name(), store.isPresent(), properties, failures);
+        RosterClient client =
+                RosterClient.ofTasks(hazelcast, centers(), kind.name(), store.isPresent(), properties, failures);
         clients.put(kind.name(), client);
         pagers.put(kind.name(), new WorkerPager(client.rosters(), client, Task.TYPE));
         BooleanSupplier isSuspended = new FreezeDetector(properties.cluster().failureDetection())

@@ -7,6 +7,8 @@ import static org.springframework.web.servlet.function.RequestPredicates.content
 import static org.springframework.web.servlet.function.RequestPredicates.path;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.dispatch.cluster.Center;
+import dev.dispatch.cluster.DrainRefusedException;
 import dev.dispatch.registry.LocatedWorker;
 import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.registry.WorkerPage;
@@ -28,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +59,7 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record WorkersController(WorkerEngine engine) {
     private static final String API = "/dispatch/api/workers";
+    private static final String CENTERS = "/dispatch/api/centers";
     private static final String KIND = API + "/{kind}";
     private static final Set<String> FORWARDED = Set.of("Forwarded", "X-Forwarded-For");
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]", "::1");
@@ -67,6 +71,12 @@ record WorkersController(WorkerEngine engine) {
             .build();
 
     record KindResource(String name, long workers, long failing, long paused, long timeoutMillis) {}
+
+    /** The instances of the application; {@code warning} says if this one misses the others. */
+    record CentersResource(
+            List<CenterResource> centers, @Nullable String warning) {
+        record CenterResource(UUID id, String city, Center.State state, boolean self) {}
+    }
 
     record PageResource(List<WorkerResource> content, Page page) {
         record Page(int size, int number, long totalElements, long totalPages) {}
@@ -114,6 +124,8 @@ record WorkersController(WorkerEngine engine) {
         return RouterFunctions.route()
                 .route(GET("/dispatch").or(GET("/dispatch/")).or(GET("/dispatch/workers/**")), WorkersController::page)
                 .GET("/dispatch/files/{folder:workers|static}/{file:[a-z]+\\.(?:css|js|svg)}", WorkersController::file)
+                .GET(CENTERS, this::centers)
+                .POST(CENTERS + "/{id}/{action:drain|resume}", this::steerCenter)
                 .GET(API, this::kinds)
                 .GET(KIND, this::list)
                 .DELETE(KIND, this::terminateAll)
@@ -141,6 +153,8 @@ record WorkersController(WorkerEngine engine) {
             return problem(request, HttpStatus.valueOf(e.getStatusCode().value()), e.getReason());
         } catch (IllegalArgumentException e) {
             return problem(request, HttpStatus.BAD_REQUEST, e.getMessage());
+        } catch (DrainRefusedException e) {
+            return problem(request, HttpStatus.CONFLICT, e.getMessage());
         } catch (RegistryUnavailableException e) {
             return problem(request, HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
         } catch (Exception e) {
@@ -184,6 +198,27 @@ record WorkersController(WorkerEngine engine) {
                 "dispatch/" + request.pathVariable("folder") + "/" + request.pathVariable("file"));
         MediaType type = MediaTypeFactory.getMediaType(file).orElseThrow();
         return file.exists() ? answer(HttpStatus.OK, type, file.getContentAsByteArray()) : noRoute(request);
+    }
+
+    private ServerResponse centers(ServerRequest request) {
+        parameters(request);
+        return json(new CentersResource(
+                engine.centers().all().stream()
+                        .map(each ->
+                                new CentersResource.CenterResource(each.id(), each.city(), each.state(), each.self()))
+                        .toList(),
+                engine.alone().warning()));
+    }
+
+    /** Needs no protection from other sites: they cannot read the id. */
+    private ServerResponse steerCenter(ServerRequest request) {
+        parameters(request);
+        String id = request.pathVariable("id");
+        Center center = engine.centers()
+                .find(UUID.fromString(id))
+                .orElseThrow(() -> new ResponseStatusException(NOT_FOUND, "There is no center " + id));
+        engine.centers().setDrained(center, request.pathVariable("action").equals("drain"));
+        return ServerResponse.accepted().build();
     }
 
     private ServerResponse kinds(ServerRequest request) {

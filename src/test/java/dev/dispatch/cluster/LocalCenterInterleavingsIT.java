@@ -30,7 +30,9 @@ class LocalCenterInterleavingsIT {
                     hazelcast, () -> NOW, properties, "Gotham", 4900, status -> announced.add(status.state()));
 
             Interleavings.runAll(
-                    () -> center.report(REPORT, List.of()), center::announceAgain, center::announceLeaving);
+                    () -> center.report(REPORT, List.of()),
+                    center::announceAgain,
+                    () -> center.become(Center.State.LEAVING));
 
             return announced.get(announced.size() - 1);
         });

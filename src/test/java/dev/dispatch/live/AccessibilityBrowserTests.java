@@ -79,7 +79,8 @@ class AccessibilityBrowserTests {
             close(dialog);
         }
         openShutdown();
-        assertThat(browser.accessibilityProblems("#centers [popover]")).isEmpty();
+        assertThat(browser.accessibilityProblems("#centers [popover][id^=shutdown]"))
+                .isEmpty();
         browser.click("#centers [popovertargetaction=hide]");
         browser.click("#help-button");
         assertThat(browser.accessibilityProblems("#help")).isEmpty();
@@ -111,7 +112,7 @@ class AccessibilityBrowserTests {
         for (String dialog : DIALOGS) {
             assertKeepsFocus("[popovertarget=" + dialog + "]:not([popovertargetaction])", "#" + dialog);
         }
-        assertKeepsFocus("#centers .card > button", "#centers [popover]");
+        assertKeepsFocus("#centers [id^=shutdown-button]", "#centers [popover][id^=shutdown]");
     }
 
     private void assertKeepsFocus(String button, String dialog) {
@@ -264,8 +265,8 @@ class AccessibilityBrowserTests {
     }
 
     private void openShutdown() {
-        browser.click("#centers .card > button");
-        unfold("#centers [popover]");
+        browser.click("#centers [id^=shutdown-button]");
+        unfold("#centers [popover][id^=shutdown]");
     }
 
     private void unfold(String dialog) {

@@ -96,7 +96,7 @@ class LivePageBrowserTests {
         registry.enlist(new WorkerName("Elsewhere B"));
         browser.awaitText("#heroes tbody th", "Elsewhere B");
         browser.click("#heroes tbody input");
-        browser.click("#centers .card > button");
+        browser.click("#centers [id^=shutdown-button]");
         browser.awaitText("#centers [role=dialog]", "This is the last center.");
         browser.find("#centers input[name=city]").sendKeys("Gothan");
 

@@ -3,6 +3,7 @@ package dev.dispatch.patrol;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.cluster.Center;
 import dev.dispatch.cluster.Centers;
 import dev.dispatch.feed.EventFeed;
 import dev.dispatch.feed.FeedEvent;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -167,6 +169,15 @@ public final class TestCenter {
             loop.report();
             return true;
         });
+    }
+
+    /** Asks to drain or resume a center, and waits until this one sees that it is done. */
+    public void setDrained(TestCenter center, boolean drained) {
+        UUID id = center.centers().self().id();
+        centers().setDrained(centers().find(id).orElseThrow(), drained);
+        Center.State state = drained ? Center.State.DRAINED : Center.State.ACTIVE;
+        await().until(() ->
+                centers().find(id).filter(seen -> seen.state() == state).isPresent());
     }
 
     /** Leaves as at SIGTERM. */

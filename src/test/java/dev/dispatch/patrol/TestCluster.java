@@ -197,8 +197,11 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
                 .filter(partition ->
                         partition.getOwner() != null && partition.getOwner().localMember())
                 .count();
-        int share = partitions.size() / member.getCluster().getMembers().size();
-        return own > 0.7 * share;
+        long holders = member.getCluster().getMembers().stream()
+                .filter(each -> !each.isLiteMember())
+                .count();
+        long share = partitions.size() / Math.max(1, holders);
+        return member.getCluster().getLocalMember().isLiteMember() || own > 0.7 * share;
     }
 
     /**

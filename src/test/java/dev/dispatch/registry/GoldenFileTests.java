@@ -166,7 +166,7 @@ class GoldenFileTests extends SharedClusterTest {
                 .isEqualTo(Tombstone.Cause.TERMINATED);
         assertThat(((PlannedTermination) read("dispatch.planned-termination", "state", "PAUSED")).state())
                 .isEqualTo(PlannedTermination.State.DONE);
-        assertThat(read("dispatch.center-status", "state", "DRAINING"))
+        assertThat(read("dispatch.center-status", "state", "SLEEPING"))
                 .hasFieldOrPropertyWithValue("state", Center.State.ACTIVE);
     }
 

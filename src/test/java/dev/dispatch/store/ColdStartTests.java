@@ -41,6 +41,22 @@ class ColdStartTests {
     final TestCluster cluster = new TestCluster("dispatch.store.type=sqlite", "dispatch.store.file=" + file);
 
     @Test
+    void drainedCenterRestoresTheHeroesWhenItIsResumedAfterTheLastActiveOneIsLost() {
+        TestCenter gotham = cluster.start("Gotham", "Metropolis").get(0);
+        TestCenter metropolis = cluster.center("Metropolis");
+        gotham.heroes().enlist(300);
+        gotham.setDrained(metropolis, true);
+        RunningStore.awaitSaved(cluster);
+        Map<String, WorkerSnapshot> before = gotham.workers();
+
+        gotham.crash();
+        await().until(() -> !metropolis.centers().areEnough());
+        metropolis.setDrained(metropolis, false);
+
+        awaitHeroes(metropolis, before, Duration.ZERO);
+    }
+
+    @Test
     void heroesAreTheSameAfterCrashes() {
         cluster.pass(Duration.ofDays(1));
         cluster.start("Gotham", "Metropolis", "Capitol");

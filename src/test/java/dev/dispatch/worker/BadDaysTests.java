@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.cluster.Center;
+import dev.dispatch.cluster.Centers;
 import dev.dispatch.settings.StartRefusedException;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -23,6 +25,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,6 +104,31 @@ class BadDaysTests {
     void stop() {
         instances.forEach(ConfigurableApplicationContext::close);
         BEGUN.clear();
+    }
+
+    @Test
+    void instanceIsDrainedOnlyWhenItsRunningTurnHasEnded() {
+        Workers<String> jobs = start().jobs();
+        jobs.enlist("slow", "ignores interrupts");
+        await().until(() -> BEGUN.contains("slow"));
+        start();
+        Centers centers = instances.get(0).getBean(WorkerEngine.class).centers();
+        await().until(() -> centers.all().size() == 2);
+
+        centers.setDrained(centers.all().get(0), true);
+
+        try {
+            await().until(() -> IntStream.range(0, 100).allMatch(i -> {
+                jobs.enlist("quick " + i, "works");
+                return jobs.find("quick " + i).orElseThrow().center().equals("Metropolis");
+            }));
+            await().during(Duration.ofSeconds(2)).until(() -> centers.self().state() == Center.State.DRAINING);
+        } finally {
+            RELEASE.release();
+        }
+        await().until(() -> centers.self().state() == Center.State.DRAINED);
+        assertThat(jobs.find("slow").orElseThrow().state()).isEqualTo("done");
+        assertThat(BEGUN).containsOnlyOnce("slow");
     }
 
     private static void awaitState(Workers<String> jobs, String name, String state) {

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Where to search for other centers. Names are resolved anew before each search. Thread-safe. */
-class MemberAddresses extends TcpIpConfig {
+public class MemberAddresses extends TcpIpConfig {
     /** How long a start waits for names that cannot be resolved. */
     static final Duration PATIENCE = Duration.ofSeconds(15);
 
@@ -81,6 +81,12 @@ class MemberAddresses extends TcpIpConfig {
                     "DISPATCH_CLUSTER_MEMBERS=%s: must be the DNS name of a headless service with publishNotReadyAddresses"
                             .formatted(String.join(",", cluster.members())));
         }
+    }
+
+    /** An entry of {@code DISPATCH_CLUSTER_MEMBERS} without its port. */
+    public static String host(String member) {
+        Matcher matcher = HOST_AND_PORT.matcher(member);
+        return matcher.matches() ? matcher.group(1) : member;
     }
 
     /** All addresses of a host, and 20 ports on loopback. By default, Hazelcast uses one address and tries three ports. */

@@ -166,7 +166,7 @@ public final class MemberConfig {
         List<String> others = join.getMulticastConfig().isEnabled()
                 ? List.of(join.getMulticastConfig().getMulticastGroup())
                 : join.getTcpIpConfig().getMembers().stream()
-                        .map(member -> member.replaceFirst(":\\d+$", ""))
+                        .map(MemberAddresses::host)
                         .toList();
         return addressTowards(others).or(() -> addressTowards(List.of(ELSEWHERE)));
     }

@@ -5,6 +5,7 @@ import static io.swagger.v3.oas.annotations.enums.ParameterIn.QUERY;
 import dev.dispatch.cluster.BackupSafety;
 import dev.dispatch.cluster.Center;
 import dev.dispatch.cluster.Centers;
+import dev.dispatch.cluster.DrainRefusedException;
 import dev.dispatch.cluster.Takeover;
 import dev.dispatch.feed.AuditEntry.Action;
 import dev.dispatch.feed.EventFeed;
@@ -18,6 +19,7 @@ import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.Explode;
 import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
 import java.util.List;
@@ -28,13 +30,14 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** Summarizes the cluster, lists its events and centers, and stops centers. */
+/** Summarizes the cluster, lists its events and centers, and drains and stops centers. */
 @RestController
 @RequestMapping(path = "/api", produces = MediaType.APPLICATION_JSON_VALUE)
 record ClusterApiController(
@@ -79,10 +82,41 @@ record ClusterApiController(
     @DeleteMapping(path = "/centers/{id}", produces = MediaType.ALL_VALUE)
     @ResponseStatus(HttpStatus.ACCEPTED)
     void shutDown(@PathVariable UUID id) {
-        Center center = centers.find(id)
-                .filter(found -> centers.shutDown(id))
-                .orElseThrow(() -> new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no center " + id));
+        Center center = centers.find(id).filter(found -> centers.shutDown(id)).orElseThrow(() -> noCenter(id));
         audit.add(Action.CENTER_SHUT_DOWN, center.city());
+    }
+
+    @Operation(
+            tags = "Centers",
+            summary = "Drain a center",
+            description =
+                    "Its superheroes and backups move to the other centers; then its state is DRAINED. It still serves requests."
+                            + " Refused if too few active centers would remain.")
+    @ApiResponse(responseCode = "202", description = "Accepted")
+    @ApiResponse(responseCode = "409", ref = OpenApiConfiguration.PROBLEM)
+    @PostMapping(path = "/centers/{id}/drain", produces = MediaType.ALL_VALUE)
+    @ResponseStatus(HttpStatus.ACCEPTED)
+    void drainCenter(@PathVariable UUID id) {
+        Center center = centers.find(id).orElseThrow(() -> noCenter(id));
+        try {
+            centers.setDrained(center, true);
+        } catch (DrainRefusedException e) {
+            throw new ResponseStatusException(HttpStatus.CONFLICT, e.getMessage(), e);
+        }
+        audit.add(Action.CENTER_DRAINED, center.city());
+    }
+
+    @Operation(tags = "Centers", summary = "Let a drained center take superheroes again")
+    @PostMapping(path = "/centers/{id}/resume", produces = MediaType.ALL_VALUE)
+    @ResponseStatus(HttpStatus.ACCEPTED)
+    void resumeCenter(@PathVariable UUID id) {
+        Center center = centers.find(id).orElseThrow(() -> noCenter(id));
+        centers.setDrained(center, false);
+        audit.add(Action.CENTER_RESUMED, center.city());
+    }
+
+    private static ResponseStatusException noCenter(UUID id) {
+        return new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no center " + id);
     }
 
     /**

@@ -82,7 +82,7 @@ class OpenApiConfiguration {
             api.getPaths()
                     .forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
                         addProblem(operation, "400"); // every operation rejects unknown parameters
-                        if (path.endsWith("}") || path.endsWith("/")) {
+                        if (path.contains("}") || path.endsWith("/")) {
                             addProblem(operation, "404");
                         }
                         if (path.startsWith("/api/heroes") || path.equals("/api/cluster")) {

@@ -31,6 +31,9 @@ record CenterCard(
         boolean stored = StoreLocation.of(from.properties()).isPresent();
         Instant now = from.clusterClock().instant();
         long heroes = present.stream().mapToLong(Center::heroes).sum();
+        long holders = present.stream()
+                .filter(center -> center.state() != Center.State.DRAINED)
+                .count();
         return Stream.of(present, from.centers().joining(), from.centers().lost())
                 .flatMap(List::stream)
                 .map(center -> {
@@ -41,7 +44,7 @@ record CenterCard(
                             lost
                                     ? null
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
-                            present.size() == 1 ? "None" : backups(unsafe, center),
+                            holders == 1 || center.state() == Center.State.DRAINED ? "None" : backups(unsafe, center),
                             present.stream()
                                     .filter(other ->
                                             !other.id().equals(center.id()) && other.state() == Center.State.ACTIVE)
@@ -71,7 +74,12 @@ record CenterCard(
 
     /** Whether it reports metrics: joining and lost centers do not. */
     public boolean isRunning() {
-        return center.state() == Center.State.ACTIVE || center.state() == Center.State.LEAVING;
+        return center.state() != Center.State.JOINING && !isLost();
+    }
+
+    /** Whether a shutdown would leave no center with superheroes. */
+    public boolean isLast() {
+        return heirs.isEmpty() && center.state() != Center.State.DRAINED;
     }
 
     public boolean isLinked() {
@@ -97,9 +105,12 @@ record CenterCard(
         return String.format(Locale.ROOT, "%." + decimals + "f %% of a core", center.cores() * 100);
     }
 
-    /** What a shutdown would do. An estimate: partitions are spread evenly. */
+    /** What a shutdown or a drain would do. An estimate: partitions are spread evenly. */
     public String consequence() {
         String heroes = CountFormat.superheroes(center.heroes());
+        if (center.state() == Center.State.DRAINED) {
+            return "This center is drained. It holds no superheroes.";
+        }
         if (heirs.isEmpty()) {
             return "This is the last center. Its %s will %s."
                     .formatted(heroes, stored ? "continue when a center starts again" : "be lost");

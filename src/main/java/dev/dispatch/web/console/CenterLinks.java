@@ -18,7 +18,7 @@ record CenterLinks(Centers centers) {
     /** Links that the client of a request can follow. */
     List<Link> from(HttpServletRequest request) {
         return centers.all().stream()
-                .filter(center -> !center.self() && center.state() == Center.State.ACTIVE)
+                .filter(center -> !center.self() && center.state() != Center.State.LEAVING)
                 .filter(center -> !center.url().isEmpty())
                 .map(center -> new Link(
                         center.city(), reachable(center.url(), centers.self().url(), request.getServerName())))

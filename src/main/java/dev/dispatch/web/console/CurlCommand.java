@@ -36,6 +36,11 @@ record CurlCommand(String url, boolean login) {
         return delete("/api/centers/" + center);
     }
 
+    /** The action is {@code drain} or {@code resume}. */
+    public String steer(UUID center, String action) {
+        return command() + " -X POST " + quote(url + "/api/centers/" + center + "/" + action);
+    }
+
     private String post(String path, String json) {
         return "%s -X POST %s -H 'Content-Type: application/json' -d %s"
                 .formatted(command(), quote(url + path), quote(json));

@@ -2,6 +2,7 @@ package dev.dispatch.web.console;
 
 import dev.dispatch.cluster.Center;
 import dev.dispatch.cluster.Centers;
+import dev.dispatch.cluster.DrainRefusedException;
 import dev.dispatch.feed.AuditEntry.Action;
 import dev.dispatch.registry.LocatedWorker;
 import dev.dispatch.registry.NameTakenException;
@@ -74,6 +75,22 @@ record FormController(
         return redirect(() -> new FlashMessage(undo(id), ""), "");
     }
 
+    @PostMapping("/centers/{id}/{action:drain|resume}")
+    ResponseEntity<Void> steer(@PathVariable UUID id, @PathVariable String action) {
+        Center center = centers.find(id).orElse(null);
+        if (center == null) {
+            return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
+        }
+        boolean drain = action.equals("drain");
+        return redirect(
+                () -> {
+                    centers.setDrained(center, drain);
+                    audit.add(drain ? Action.CENTER_DRAINED : Action.CENTER_RESUMED, center.city());
+                    return new FlashMessage(drain ? FormResult.DRAINING : FormResult.RESUMING, center.city());
+                },
+                "");
+    }
+
     /** Shuts a center down. The last one requires its city as confirmation. */
     @PostMapping("/centers/{id}/shutdown")
     Object shutDown(@PathVariable UUID id, @RequestParam(defaultValue = "") String city) {
@@ -82,7 +99,7 @@ record FormController(
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
         }
         // the page may not know yet that somebody else has just shut the other one down
-        boolean last = !centers.reserveShutdown(id);
+        boolean last = center.state() != Center.State.DRAINED && !centers.reserveShutdown(id);
         if (last && !city.strip().equals(center.city())) {
             return redirect(new FlashMessage(FormResult.CITY_NOT_CONFIRMED, center.city()));
         }
@@ -131,7 +148,7 @@ record FormController(
             return redirect(action.get());
         } catch (NameTakenException e) {
             return redirect(new FlashMessage(FormResult.NAME_TAKEN, e.name(), null, typed));
-        } catch (IllegalArgumentException | RegistryUnavailableException e) {
+        } catch (IllegalArgumentException | RegistryUnavailableException | DrainRefusedException e) {
             return redirect(new FlashMessage(FormResult.REFUSED, String.valueOf(e.getMessage()), null, typed));
         }
     }

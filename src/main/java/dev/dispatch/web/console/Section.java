@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -38,8 +39,10 @@ public record Section(
                             CenterCard.all(from),
                             "unsaved",
                             from.store().failure() != null,
-                            "missing",
-                            from.centers().areEnough() ? 0 : from.centers().minimum())),
+                            "alone",
+                            Objects.requireNonNullElse(from.alone().warning(), ""),
+                            "shortage",
+                            from.centers().areEnough() ? "" : from.centers().shortage())),
             new Section("takeover", "", false, from -> {
                 var latest = from.centers().takeoverSummary(TAKEOVER_SHOWN);
                 return Map.of("takeover", latest.map(TakeoverBanner::of).orElse(TakeoverBanner.EMPTY));

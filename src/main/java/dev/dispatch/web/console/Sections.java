@@ -1,5 +1,6 @@
 package dev.dispatch.web.console;
 
+import dev.dispatch.cluster.AloneCheck;
 import dev.dispatch.cluster.BackupSafety;
 import dev.dispatch.cluster.Centers;
 import dev.dispatch.feed.EventFeed;
@@ -20,6 +21,7 @@ import org.springframework.stereotype.Component;
 public record Sections(
         Centers centers,
         BackupSafety backups,
+        AloneCheck alone,
         History history,
         WorkerRegistry registry,
         PlannedTerminations terminations,

@@ -5,8 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.web.CenterTest;
 import dev.dispatch.web.Visitor;
+import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 @CenterTest
@@ -22,6 +26,23 @@ record ClusterApiTests(Visitor program) {
         assertThat(center.path("url").asString()).isEqualTo(program.origin());
         assertThat(center.path("state").asString()).isEqualTo("ACTIVE");
         assertThat(center.path("self").asBoolean()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/api/centers/", "/actuator/centers/"})
+    void onlyCenterCannotBeDrained(String centers) {
+        String center =
+                centers + program.read("/api/centers").path(0).path("id").asString();
+
+        HttpResponse<String> refusal = program.send("POST", center + "/drain", "");
+
+        assertThat(refusal.statusCode()).isEqualTo(409);
+        assertThat(Visitor.json(refusal).path("detail").asString())
+                .isEqualTo("Cannot drain Gotham: it is the last active center. Start or resume another center first.");
+        assertThat(program.send("POST", center + "/resume", "").statusCode()).isEqualTo(202);
+        assertThat(program.send("POST", center + "/flood", "").statusCode()).isEqualTo(404);
+        assertThat(program.send("POST", centers + new UUID(0, 0) + "/drain", "").statusCode())
+                .isEqualTo(404);
     }
 
     @Test
@@ -77,6 +98,6 @@ record ClusterApiTests(Visitor program) {
         assertThat(description.at("/components/schemas").propertyNames())
                 .doesNotContain("HttpHeaders", "ResponseEntityHeroResource");
         assertThat(description.at("/components/schemas/Center/properties/state/enum"))
-                .hasToString("[\"ACTIVE\",\"LEAVING\"]");
+                .hasToString("[\"ACTIVE\",\"DRAINING\",\"DRAINED\",\"LEAVING\"]");
     }
 }

@@ -40,7 +40,7 @@ class ReleasedApiTests {
 
     @Test
     void releasedRequestsNeedNothingNew() {
-        assertThat(required(present)).isSubsetOf(required(released));
+        assertThat(required(present)).isNotEmpty().isSubsetOf(required(released));
     }
 
     @Test
@@ -82,10 +82,11 @@ class ReleasedApiTests {
         return List.of(pattern.asString().split("\\W+"));
     }
 
-    /** The parameters and fields that requests must have. */
-    private static Set<String> required(JsonNode api) {
+    /** The parameters and fields that requests to the released paths must have. */
+    private Set<String> required(JsonNode api) {
         return api.path("paths")
                 .propertyStream()
+                .filter(path -> released.path("paths").has(path.getKey()))
                 .flatMap(path -> path.getValue().propertyStream().flatMap(call -> {
                     String place = call.getKey() + " " + path.getKey() + ": ";
                     Stream<String> parameters = call.getValue()

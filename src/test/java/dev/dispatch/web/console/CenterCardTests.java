@@ -34,7 +34,7 @@ class CenterCardTests {
     void onlyRunningCentersWithUrlAreLinked() {
         assertThat(List.of(Center.State.values()))
                 .extracting(state -> card(center("http://localhost:1", state)).isLinked())
-                .containsExactly(false, true, true, false);
+                .containsExactly(false, true, true, true, true, false);
         assertThat(card(center("", Center.State.ACTIVE)).isLinked()).isFalse();
     }
 
