@@ -145,16 +145,21 @@ public class Centers {
         return statuses.values().stream().map(Center::url).filter(url -> !url.isEmpty());
     }
 
-    /** The members that are present or leaving, as seen by this center. */
+    /** The members that are present, leaving or drained, as seen by this center. */
     public MembershipView membershipView() {
         Set<UUID> present = present();
         return new MembershipView(
                 present,
-                statuses.values().stream()
-                        .filter(status -> status.state() == Center.State.LEAVING)
-                        .map(Center::id)
-                        .collect(Collectors.toUnmodifiableSet()),
+                idsIn(Set.of(Center.State.LEAVING)),
+                idsIn(Set.of(Center.State.DRAINING, Center.State.DRAINED)),
                 merged(present));
+    }
+
+    private Set<UUID> idsIn(Set<Center.State> states) {
+        return statuses.values().stream()
+                .filter(status -> states.contains(status.state()))
+                .map(Center::id)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private synchronized Set<UUID> merged(Set<UUID> present) {

@@ -27,6 +27,8 @@ public record Placement(
         CRASH,
         /** Their center left. */
         LEAVE,
+        /** Their center was drained. */
+        DRAIN,
         /** Their center is still in the cluster; for example, another center has joined. */
         REBALANCE,
         /** Their center has merged back after a split. Meanwhile, both sides may have moved them. */

@@ -9,7 +9,7 @@ const TIMEOUT = 1500;
 const PAUSE = { first: 1000, max: 60000, factor: 2 };
 
 function cards() {
-  return [...document.querySelectorAll("#centers .active")];
+  return [...document.querySelectorAll("#centers :is(.active, .draining, .drained)")];
 }
 
 function isLinkMissing() {

@@ -213,7 +213,7 @@ class LivePageBrowserTests {
     void allActionsWorkWithoutJavaScript() {
         browser.withoutJavaScript().visit("/?search=Plain");
         browser.find("#new-name").sendKeys("Plain");
-        browser.click("main .primary");
+        browser.click(".tools .primary");
         browser.awaitText("#message", "Enlisted Plain.");
         browser.awaitText("#heroes tbody time", " UTC");
 
@@ -238,6 +238,6 @@ class LivePageBrowserTests {
 
     private void create(String name) {
         browser.find("#new-name").sendKeys(name);
-        browser.click("main .primary");
+        browser.click(".tools .primary");
     }
 }

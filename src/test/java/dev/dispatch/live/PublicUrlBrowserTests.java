@@ -38,7 +38,7 @@ class PublicUrlBrowserTests {
 
             ForgottenCenters.forget(metropolis.getBean(Centers.class), gothamId);
             browser.find("#new-name").sendKeys("Commuter");
-            browser.click("main .primary");
+            browser.click(".tools .primary");
 
             browser.awaitText("#heroes tbody th", "Commuter");
             assertThat(browser.run("return location.host")).isEqualTo("metropolis.localhost:" + second);

@@ -38,7 +38,7 @@ record UnresponsiveCenterBrowserTests(
             browser.block("*/heroes*");
 
             browser.find("#new-name").sendKeys("Unanswered");
-            browser.click("main .primary");
+            browser.click(".tools .primary");
             browser.awaitText("#message.failure", "Result unknown: Gotham is not responding.");
             assertThat(browser.find("#new-name").getAttribute("value")).isEqualTo("Unanswered");
             browser.click("[popovertarget=create-many]");

@@ -30,7 +30,7 @@ class MachineAddressIT {
         await().untilAsserted(() ->
                 assertThat(get(gotham, "/actuator/health/cluster")).contains(" 503", "ALONE", warning));
         assertThat(get(gotham, "/actuator/health")).contains(" 200", warning);
-        assertThat(get(gotham, "/actuator/prometheus")).contains("dispatch_center_alone 1.0");
+        assertThat(get(gotham, "/actuator/metrics/dispatch.center.alone")).contains("\"value\":1.0");
         assertThat(get(gotham, "/")).contains(warning);
 
         CenterProcess metropolis = cluster.startInNetworkOf(gotham, settings);

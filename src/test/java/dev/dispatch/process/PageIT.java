@@ -58,7 +58,7 @@ class PageIT {
             browser.show("/?search=clicked");
             other.show("/?search=clicked");
             browser.find("#new-name").sendKeys("Clicked");
-            browser.click("main .primary");
+            browser.click(".tools .primary");
             other.click("#heroes tbody button");
             browser.click("#heroes tr.ending button");
             browser.awaitText("#message", "Termination undone.");
@@ -103,7 +103,7 @@ class PageIT {
             CenterProcess server = processes.get(atMetropolis ? 1 : 2);
             CenterProcess leaver = processes.get(atMetropolis ? 2 : 1);
 
-            // one center joins, another leaves
+            // one center joins; another is drained, resumed, and leaves
             CenterProcess joined = cluster.start("Star City").get(0);
             String portOfJoined = portOf(joined.api());
             CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
@@ -112,8 +112,17 @@ class PageIT {
             browser.awaitText("#charts .legend", leaving);
             browser.awaitLive();
             String card = "#center-" + server.api().idOf(leaving);
-            browser.click(card + " > button");
-            browser.awaitText(card + " [role=dialog]", "will move to ");
+            browser.click(card + " [id^=drain-button]");
+            browser.click(card + " .primary");
+            browser.awaitText("#message", "Draining " + leaving);
+            browser.awaitText(card + ".drained", "0 superheroes");
+            browser.awaitText("#takeover", leaving + " was drained.");
+            browser.click(card + " [id^=resume]");
+            browser.find(card + ".active");
+            CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
+            browser.awaitLive();
+            browser.click(card + " [id^=shutdown-button]");
+            browser.awaitText(card + " [role=dialog][id^=shutdown]", "will move to ");
             browser.click(card + " .danger");
             browser.awaitText("#message", leaving + " is shutting down");
             browser.find("#heroes tr.moved");
@@ -170,7 +179,7 @@ class PageIT {
 
             // the form redirects to another port, whose page looks the same
             browser.find("#new-name").sendKeys("Crowd 98");
-            browser.click("main .primary");
+            browser.click(".tools .primary");
             browser.awaitText("#message", "Enlisted Crowd 98.");
             browser.awaitText("#theme", "Theme: light");
         }
@@ -186,7 +195,7 @@ class PageIT {
 
             browser.click("h1 a");
             String card = "#center-" + centers.get(2).idOf("Capitol");
-            browser.click(card + " > button");
+            browser.click(card + " [id^=shutdown-button]");
             browser.find(card + " [name=city]").sendKeys("Capitol");
             browser.click(card + " .danger");
             browser.awaitText("#message", "Capitol is shutting down. It was the last center.");
@@ -209,7 +218,7 @@ class PageIT {
     }
 
     private static void shutDown(Browser browser, String center) {
-        browser.click("#center-" + center + " > button");
+        browser.click("#center-" + center + " [id^=shutdown-button]");
         browser.click("#center-" + center + " .danger");
     }
 }

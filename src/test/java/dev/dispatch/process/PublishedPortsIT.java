@@ -49,7 +49,7 @@ class PublishedPortsIT {
             browser.awaitText("#centers h3 a[href='http://localhost:" + (FIRST + 4) + "']", "Metropolis");
 
             browser.find("#new-name").sendKeys("Masked One");
-            browser.click("main .primary");
+            browser.click(".tools .primary");
             browser.awaitText("#message", "Log in to do this, then repeat it.");
             assertThat(browser.accessibilityProblems()).isEmpty();
             browser.find("#login [name=password]").sendKeys(PASSWORD);
@@ -81,7 +81,7 @@ class PublishedPortsIT {
     private static void enlist(Browser browser, String name) {
         browser.find("#new-name").clear();
         browser.find("#new-name").sendKeys(name);
-        browser.click("main .primary");
+        browser.click(".tools .primary");
         // tells that the next page is there, whose input is empty
         browser.awaitText("#message", "Enlisted " + name + ".");
         browser.awaitText("#heroes tbody", name);

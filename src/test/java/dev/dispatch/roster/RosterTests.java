@@ -91,7 +91,7 @@ class RosterTests {
         };
 
         TurnReport report =
-                roster.takeTurns(METROPOLIS.at(4_000), new MembershipView(failing, failing, failing), RULES);
+                roster.takeTurns(METROPOLIS.at(4_000), new MembershipView(failing, failing, failing, failing), RULES);
 
         assertThat(report.failure()).contains("LinkageError: planted");
         assertThat(report.turns()).isEqualTo(2);

@@ -13,7 +13,7 @@ import java.util.UUID;
 /** Shorthands for tests of rosters. */
 public final class TestRosters {
     public static final TurnRules RULES = new TurnRules(Duration.ofSeconds(4), 0.25, 0.5, 40, 40);
-    public static final MembershipView NO_MEMBERS = new MembershipView(Set.of(), Set.of(), Set.of());
+    public static final MembershipView NO_MEMBERS = new MembershipView(Set.of(), Set.of(), Set.of(), Set.of());
     public static final Center GOTHAM = new Center(new UUID(0, 1), "Gotham");
     public static final Center METROPOLIS = new Center(new UUID(0, 2), "Metropolis");
 

@@ -332,7 +332,7 @@ final class Replication {
     private static MembershipView view(SimulatedCenter center) {
         Set<UUID> present =
                 center.cluster.members.stream().map(member -> member.id).collect(Collectors.toSet());
-        return new MembershipView(present, Set.of(), Set.of());
+        return new MembershipView(present, Set.of(), Set.of(), Set.of());
     }
 
     /** The owner finds new deadlines with its next sweep. */

@@ -28,7 +28,7 @@ class DeviceApplication {
 
     final CompletableFuture<Boolean> printed = new CompletableFuture<>();
 
-    static ConfigurableApplicationContext start() {
+    static ConfigurableApplicationContext start(String... arguments) {
         int port = FreePorts.first();
         return new SpringApplicationBuilder(DeviceApplication.class)
                 .registerShutdownHook(false)
@@ -49,7 +49,7 @@ class DeviceApplication {
                         "spring.jackson.datatype.datetime.write-dates-as-timestamps=true",
                         "spring.security.user.password=secret",
                         "springdoc.api-docs.enabled=false")
-                .run();
+                .run(arguments);
     }
 
     static int port(ConfigurableApplicationContext application) {

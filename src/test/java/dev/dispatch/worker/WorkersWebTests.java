@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.cluster.Center;
 import dev.dispatch.live.Browser;
 import dev.dispatch.live.NeedsBrowser;
 import dev.dispatch.roster.WorkerSelection;
@@ -15,8 +16,10 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -250,6 +253,31 @@ class WorkersWebTests {
         @Override
         public Class<?> getObjectType() {
             return WorkerEngine.class;
+        }
+    }
+
+    @Test
+    @NeedsBrowser
+    void consoleDrainsAndResumesAnotherInstance() {
+        String self = "/dispatch/api/centers/" + engine.centers().self().id();
+        assertProblem(call("POST", self + "/drain"), 409, "it is the last active center");
+        assertProblem(call("POST", "/dispatch/api/centers/" + new UUID(0, 0) + "/drain"), 404, "There is no center");
+        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members")
+                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
+                .toArray(String[]::new);
+
+        try (ConfigurableApplicationContext other = DeviceApplication.start(sameCluster);
+                Browser browser = open("")) {
+            browser.click("[aria-label='Drain Metropolis']");
+            browser.awaitText("#instances", "Metropolis drained");
+            assertThat(other.getBean(WorkerEngine.class).centers().self().state())
+                    .isEqualTo(Center.State.DRAINED);
+            browser.click("[aria-label='Drain Gotham']");
+            browser.awaitText("#outcome", "Cannot drain Gotham");
+            assertThat(browser.accessibilityProblems()).isEmpty();
+
+            browser.click("[aria-label='Resume Metropolis']");
+            browser.awaitText("#instances", "Metropolis active");
         }
     }
 

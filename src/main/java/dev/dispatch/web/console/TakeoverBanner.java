@@ -36,6 +36,7 @@ record TakeoverBanner(String reason, String text, List<String> cities) {
         return switch (reason) {
             case CRASH -> from + " was lost";
             case LEAVE -> from + " left";
+            case DRAIN -> from + " was drained";
             case REBALANCE -> to + " joined";
             case MERGE -> from + " rejoined after a split";
             case OTHER -> "";
