@@ -236,7 +236,20 @@ public class Centers {
 
     /** Says what is wrong while there are not {@linkplain #areEnough enough} centers. */
     public String shortage() {
-        return minimum == 1 ? "All remaining centers are drained" : "Fewer than %d centers are left".formatted(minimum);
+        return minimum == 1
+                ? "All remaining centers are drained"
+                : "Fewer than %d centers are active".formatted(minimum);
+    }
+
+    /** The centers that take the workers of this one when it shuts down: the other active ones, or else a drained one, which resumes. */
+    public List<Center> heirs(UUID id) {
+        List<Center> staying = all().stream()
+                .filter(center -> !center.id().equals(id) && center.state() != Center.State.LEAVING)
+                .toList();
+        List<Center> active = staying.stream()
+                .filter(center -> center.state() == Center.State.ACTIVE)
+                .toList();
+        return active.isEmpty() ? staying.stream().limit(1).toList() : active;
     }
 
     /** The latest takeover that the present centers know. */
@@ -253,11 +266,11 @@ public class Centers {
     }
 
     /**
-     * Reserves the shutdown of a center for a minute, unless no other active center without a reservation would be left. So if the last two
+     * Reserves the shutdown of a center for a minute, unless no other center would be left to take its workers. So if the last two
      * are to be shut down at the same time, at most one reservation succeeds. This call waits for another center.
      */
     public boolean reserveShutdown(UUID id) {
-        return reserve(id, 1);
+        return reserve(id, 1) || heirs(id).stream().anyMatch(heir -> heir.state() != Center.State.ACTIVE);
     }
 
     private boolean reserve(UUID id, int remaining) {
@@ -272,14 +285,14 @@ public class Centers {
         boolean granted =
                 active().filter(center -> !reserved.contains(center.id())).count() >= remaining;
         if (!granted) {
-            reservations.delete(id);
+            release(id);
         }
         return granted;
     }
 
-    /** Ends the reservation of this center, which stays. */
-    void release() {
-        CityClaims.RETRY.invoke(() -> hazelcast.getMap(SHUTDOWNS).delete(self.id()));
+    /** Ends the reservation of a center that stays active. */
+    void release(UUID id) {
+        CityClaims.RETRY.invoke(() -> hazelcast.getMap(SHUTDOWNS).delete(id));
     }
 
     /**
@@ -294,6 +307,9 @@ public class Centers {
                     : "DISPATCH_CLUSTER_MINIMUM_CENTERS=%d centers must stay active".formatted(minimum);
             throw new DrainRefusedException(
                     "Cannot drain %s: %s. Start or resume another center first.".formatted(center.city(), reason));
+        }
+        if (!drained && center.state() == Center.State.ACTIVE) {
+            release(center.id()); // it may never begin the drain that was just requested
         }
         tell(center.id(), new CenterEvent.DrainRequested(drained));
     }

@@ -50,7 +50,7 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
         ProcessShutdown.requireNone();
         // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other center
         if (hazelcast.getCluster().getMembers().stream().allMatch(Member::isLiteMember)) {
-            MemberPromotion.promote(hazelcast.getCluster());
+            MemberPromotion.promote(hazelcast);
         }
         String city = properties.city();
         if (city != null) {

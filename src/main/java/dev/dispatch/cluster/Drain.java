@@ -1,11 +1,15 @@
 package dev.dispatch.cluster;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.cluster.Center.State;
 import dev.dispatch.cluster.member.MemberPromotion;
 import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,12 +21,16 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
- * Drains and resumes this center on request. A drained center is a lite member: it holds no data, and reaches that of the others. It never
- * resumes by itself, because a machine that is cut off for maintenance would then run all stored workers a second time.
+ * Drains and resumes this center on request. A drained center is a lite member: it holds no data, and reaches that of the others. It does not
+ * resume when it loses the others: a machine that is cut off for maintenance would then run all stored workers a second time.
  */
 @Component
 public class Drain implements DisposableBean {
     private static final Duration STEP = Duration.ofMillis(200);
+
+    /** How long the last active center waits for a drained one to resume. {@code bin/cluster} kills a center after 30 s. */
+    private static final Duration HANDOVER = Duration.ofSeconds(15);
+
     private static final Logger log = LoggerFactory.getLogger(Drain.class);
 
     private final HazelcastInstance hazelcast;
@@ -66,26 +74,38 @@ public class Drain implements DisposableBean {
     /** Moves towards the requested state. The next step repeats what has failed. */
     private void step() {
         LocalCenter self = centers.self();
-        if (self.state() == State.ACTIVE && requested) {
+        if (!hazelcast.getLifecycleService().isRunning() || self.state() == State.LEAVING) {
+            return;
+        }
+        if (requested && self.state() != State.DRAINING && holdsData()) {
             log.info("{} is draining; its workers move to the other centers", self.city());
             self.become(State.DRAINING);
         }
-        // Also if the request was withdrawn: Hazelcast cannot cancel a demotion
-        if (self.state() == State.DRAINING
-                && MemberPromotion.demote(hazelcast)
-                && (isIdle.getAsBoolean() || !requested)) {
-            log.info("{} is drained; it takes no workers until it is resumed or restarted", self.city());
-            self.become(State.DRAINED);
-            events.publishEvent(new CenterEvent.CenterDrained(self.city()));
+        if (self.state() == State.DRAINING) {
+            drain(self);
         }
         if (self.state() == State.DRAINED && !requested) {
             resume(self);
         }
     }
 
+    /** Goes on if the request is withdrawn: Hazelcast cannot cancel a demotion. */
+    private void drain(LocalCenter self) {
+        if (holdsData() && dataMembers().size() == 1) {
+            log.warn("{} stops draining and stays active: no other center is left to take its workers", self.city());
+            requested = false;
+            centers.release(self.id());
+            self.become(State.ACTIVE);
+        } else if (MemberPromotion.demote(hazelcast) && (isIdle.getAsBoolean() || !requested)) {
+            log.info("{} is drained; it takes no workers until it is resumed or restarted", self.city());
+            self.become(State.DRAINED);
+            events.publishEvent(new CenterEvent.CenterDrained(self.city()));
+        }
+    }
+
     private void resume(LocalCenter self) {
-        MemberPromotion.promote(hazelcast.getCluster());
-        centers.release();
+        MemberPromotion.promote(hazelcast);
+        centers.release(self.id());
         try {
             claims.renew(self); // the claim is gone if all active centers were lost meanwhile
         } catch (StartRefusedException e) {
@@ -94,6 +114,42 @@ public class Drain implements DisposableBean {
         log.info("{} takes workers again", self.city());
         self.become(State.ACTIVE);
         events.publishEvent(new CenterEvent.CenterResumed(self.city()));
+    }
+
+    /** Called at every center when a member is gone. */
+    void cancelIfLast() {
+        List<Member> holders = dataMembers();
+        if (holders.size() == 1
+                && centers.status(holders.get(0).getUuid())
+                        .filter(status -> status.state() == State.DRAINING)
+                        .isPresent()) {
+            MemberPromotion.cancelDemotion(hazelcast, holders.get(0));
+        }
+    }
+
+    /** Before the last active center leaves, it resumes a drained one and waits for it. Otherwise the workers would end with this center. */
+    void handOver() {
+        long start = System.nanoTime();
+        while (hazelcast.getLifecycleService().isRunning()
+                && holdsData()
+                && System.nanoTime() - start < HANDOVER.toNanos()) {
+            Optional<Center> heir = centers.heirs(centers.self().id()).stream().findFirst();
+            if (heir.isEmpty() || heir.get().state() == State.ACTIVE) {
+                return;
+            }
+            centers.setDrained(heir.get(), false);
+            LockSupport.parkNanos(STEP.toNanos());
+        }
+    }
+
+    private boolean holdsData() {
+        return !hazelcast.getCluster().getLocalMember().isLiteMember();
+    }
+
+    private List<Member> dataMembers() {
+        return hazelcast.getCluster().getMembers().stream()
+                .filter(member -> !member.isLiteMember())
+                .toList();
     }
 
     @Override

@@ -168,7 +168,7 @@ public class LocalCenter {
                 city,
                 announcedUrl,
                 state,
-                latest.heroes(),
+                state == Center.State.DRAINED ? 0 : latest.heroes(), // the report may be older
                 latest.turnsPerSecond(),
                 startedAt,
                 true,

@@ -41,6 +41,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     private final Centers centers;
     private final CityClaims claims;
     private final AloneCheck alone;
+    private final Drain drain;
     private final int backups;
     private final long patience;
     private final boolean choosesAddress;
@@ -58,6 +59,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             Centers centers,
             CityClaims claims,
             AloneCheck alone,
+            Drain drain,
             DispatchProperties properties,
             ApplicationEventPublisher events,
             TaskFailures failures) {
@@ -65,6 +67,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         this.centers = centers;
         this.claims = claims;
         this.alone = alone;
+        this.drain = drain;
         this.backups = properties.cluster().backups();
         this.patience = properties.cluster().failureDetection().dividedBy(CHECK_INTERVAL);
         this.choosesAddress = ListenAddress.bindAddress(properties).isAnyLocalAddress();
@@ -87,7 +90,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         ProcessShutdown.requireNone();
         CompactType.announce(hazelcast);
         // only now: until the patrol has started, turns of superheroes here would be late
-        MemberPromotion.promote(hazelcast.getCluster());
+        MemberPromotion.promote(hazelcast);
         running = true;
         LocalCenter self = centers.self();
         hazelcast.getCluster().addMembershipListener(this);
@@ -120,6 +123,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     @Override
     public void stop() {
         running = false;
+        drain.handOver();
         hazelcast.shutdown();
         checks.shutdown();
         listeners.shutdown();
@@ -144,6 +148,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     /** Publishes the event on the oldest remaining center only. */
     @Override
     public void memberRemoved(MembershipEvent event) {
+        listeners.execute(drain::cancelIfLast);
         boolean oldest = event.getMembers().stream()
                 .filter(member -> !member.isLiteMember())
                 .findFirst()

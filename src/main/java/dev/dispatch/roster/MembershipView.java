@@ -17,7 +17,7 @@ public record MembershipView(Set<UUID> present, Set<UUID> leaving, Set<UUID> dra
         if (leaving.contains(center)) {
             return Placement.Reason.LEAVE;
         }
-        if (drained.contains(center)) {
+        if (drained.contains(center) && present.contains(center)) {
             return Placement.Reason.DRAIN;
         }
         if (merged.contains(center)) {

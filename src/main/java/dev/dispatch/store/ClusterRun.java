@@ -129,7 +129,7 @@ class ClusterRun {
 
     /** Whether another center keeps the heroes when this one leaves. */
     boolean othersStay() {
-        return centers.all().stream().anyMatch(center -> center.state() == Center.State.ACTIVE && !center.self());
+        return !centers.heirs(centers.self().id()).isEmpty();
     }
 
     /** Whether this is the oldest of the centers that stay, or of all if none stays. */
@@ -145,7 +145,9 @@ class ClusterRun {
 
     /** Tells centers that start later which run they join. Possible only after the promotion: a map needs a data member. */
     void announce() {
-        if (!announced) {
+        if (centers.self().state() == Center.State.DRAINED) {
+            announced = false; // the number is gone if all active centers are lost meanwhile
+        } else if (!announced) {
             numbers.set(PRESENT, number());
             announced = true;
         }

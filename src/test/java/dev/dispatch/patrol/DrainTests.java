@@ -57,16 +57,58 @@ class DrainTests {
         await().untilAsserted(
                         () -> assertThat(capitol.feed(FeedEvent.Type.CENTER_DRAINED, FeedEvent.Type.CENTER_RESUMED))
                                 .containsExactly("Gotham takes superheroes again", "Gotham was drained"));
+    }
 
-        // Gotham has backups again, and counts as a center that stays
-        cluster.awaitSize(3);
-        capitol.setDrained(centers.get(1), true);
-        centers.get(1).crash();
-        cluster.awaitSize(2);
-        capitol.crash();
+    @Test
+    void resumedMasterWritesBackupsAgain() {
+        TestCenter gotham = cluster.start("Gotham", "Metropolis").get(0);
+        TestCenter metropolis = cluster.center("Metropolis");
+        gotham.setDrained(gotham, true);
+        gotham.setDrained(gotham, false);
+        cluster.awaitSafe();
+
+        gotham.heroes().enlist(300);
+        gotham.crash();
+
         cluster.awaitSize(1);
+        assertTurns(metropolis, 0);
+    }
+
+    @Test
+    void lastActiveCenterHandsItsHeroesToADrainedOneWhenItLeaves() {
+        TestCenter gotham = cluster.start("Gotham", "Metropolis").get(0);
+        TestCenter metropolis = cluster.center("Metropolis");
+        gotham.heroes().enlist(300);
+        gotham.setDrained(metropolis, true);
+        assertThat(gotham.centers().reserveShutdown(gotham.centers().self().id()))
+                .isTrue();
+
+        gotham.leave();
+
         cluster.patrol(TURN);
-        assertTurns(gotham, 4);
+        assertTurns(metropolis, 1);
+    }
+
+    @Test
+    void drainEndsWhenTheOnlyOtherActiveCenterCrashes() {
+        TestCenter gotham = cluster.start("Gotham", "Metropolis").get(0);
+        TestCenter metropolis = cluster.center("Metropolis");
+        gotham.heroes().enlist(300);
+        var partitions = (InternalPartitionServiceImpl) Accessors.getPartitionService(gotham.hazelcast());
+        partitions.pauseMigration();
+        gotham.centers().setDrained(gotham.centers().all().get(0), true);
+        await().until(() -> !partitions
+                .getMigrationManager()
+                .getDataDisownRequestedMembers()
+                .isEmpty());
+
+        metropolis.crash();
+        partitions.resumeMigration();
+
+        await().until(() -> gotham.centers().self().state() == ACTIVE);
+        assertTurns(gotham, 0);
+        cluster.start("Capitol");
+        cluster.awaitSize(2); // and both have their share
     }
 
     @Test

@@ -47,7 +47,7 @@ class MinimumCentersTests {
                         .failsWithin(Duration.ofMinutes(1))
                         .withThrowableThat()
                         .withCauseInstanceOf(RegistryUnavailableException.class)
-                        .withMessageContaining("Fewer than 2 centers are left; the change may or may not"));
+                        .withMessageContaining("Fewer than 2 centers are active; the change may or may not"));
         var before = capitol.everybody();
         cluster.patrol(Duration.ofSeconds(8));
         assertThat(capitol.everybody()).as("no turns").isEqualTo(before).isNotEmpty();

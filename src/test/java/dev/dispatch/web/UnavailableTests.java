@@ -22,7 +22,7 @@ record UnavailableTests(Visitor visitor) {
 
     @Test
     void pageSaysThatTooFewCentersAreLeft() {
-        assertThat(visitor.page("/").body()).contains("Fewer than 2 centers are left. Superheroes take no turns");
+        assertThat(visitor.page("/").body()).contains("Fewer than 2 centers are active. Superheroes take no turns");
     }
 
     @Test
@@ -31,6 +31,6 @@ record UnavailableTests(Visitor visitor) {
 
         assertThat(visitor.form("/heroes", Map.of("name", "Waiting")).statusCode())
                 .isEqualTo(303);
-        assertThat(visitor.page("/").body()).contains("Fewer than 2 centers are left; ");
+        assertThat(visitor.page("/").body()).contains("Fewer than 2 centers are active; ");
     }
 }

@@ -1,6 +1,7 @@
 package dev.dispatch.cluster.member;
 
 import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
@@ -39,12 +40,15 @@ public final class MemberPromotion {
     private MemberPromotion() {}
 
     /** Promotes the local member unless it is a data member already. */
-    public static void promote(Cluster cluster) {
+    public static void promote(HazelcastInstance hazelcast) {
+        Cluster cluster = hazelcast.getCluster();
         RETRY.invoke(() -> {
             if (cluster.getLocalMember().isLiteMember()) {
                 cluster.promoteLocalLiteMember();
             }
         });
+        // Hazelcast 5.7 does not count a master that promotes itself, which would then write one backup too few
+        node(hazelcast).partitionService.updateMemberGroupSize();
     }
 
     /** Moves all data to other members, and makes the local one a lite member. Returns false if the caller must try again. */
@@ -57,7 +61,7 @@ public final class MemberPromotion {
         } catch (IllegalStateException | HazelcastException e) {
             log.debug("The demotion is not complete; retrying", e);
             if (hazelcast.getLifecycleService().isRunning()) {
-                completeDemotion(((HazelcastInstanceProxy) hazelcast).getOriginal().node);
+                completeDemotion(node(hazelcast));
             }
         }
         return cluster.getLocalMember().isLiteMember();
@@ -77,5 +81,20 @@ public final class MemberPromotion {
                     .invokeOnMaster(ClusterServiceImpl.SERVICE_NAME, demotion)
                     .join();
         }
+    }
+
+    /**
+     * Cancels the demotion of a member if the local one is the master. Hazelcast would not do that when the other data members are gone, and
+     * would leave their partitions without an owner.
+     */
+    public static void cancelDemotion(HazelcastInstance hazelcast, Member member) {
+        Node node = node(hazelcast);
+        if (node.isMaster()) {
+            node.partitionService.memberRemoved(member); // forgets its requests, and plans migrations anew
+        }
+    }
+
+    private static Node node(HazelcastInstance hazelcast) {
+        return ((HazelcastInstanceProxy) hazelcast).getOriginal().node;
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param share of all superheroes, in percent
  * @param up time since its process started, in whole minutes, so that cards stay equal; null for a lost center
  * @param backups whether its superheroes have all their backups
- * @param heirs the cities of the other active centers, to which its superheroes would move
+ * @param heirs the cities to which its superheroes would move
  * @param stored whether superheroes outlive the last center
  */
 record CenterCard(
@@ -45,9 +45,7 @@ record CenterCard(
                                     ? null
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
                             holders == 1 || center.state() == Center.State.DRAINED ? "None" : backups(unsafe, center),
-                            present.stream()
-                                    .filter(other ->
-                                            !other.id().equals(center.id()) && other.state() == Center.State.ACTIVE)
+                            from.centers().heirs(center.id()).stream()
                                     .map(Center::city)
                                     .toList(),
                             stored);

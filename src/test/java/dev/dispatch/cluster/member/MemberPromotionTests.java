@@ -27,7 +27,7 @@ class MemberPromotionTests {
 
         blockCommunicationBetween(oldest, other);
         blockCommunicationBetween(oldest, newcomer);
-        MemberPromotion.promote(newcomer.getCluster());
+        MemberPromotion.promote(newcomer);
 
         assertThat(newcomer.getCluster().getLocalMember().isLiteMember()).isFalse();
         assertThat(newcomer.getCluster().getMembers()).hasSize(2);
