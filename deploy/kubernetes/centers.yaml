@@ -9,7 +9,10 @@ metadata:
 spec:
   replicas: 3
   serviceName: dispatch-cluster
-  # Longer than DNS entries are cached, and long enough for heroes and backups to move
+  # One pod at a time. A new center is ready only when all heroes have their backups, so the next one may stop
+  updateStrategy:
+    type: RollingUpdate
+  # Longer than DNS entries are cached. A version that fails soon after its start also stops the rollout at the first pod
   minReadySeconds: 30
   selector:
     matchLabels:

@@ -109,7 +109,6 @@ class KubernetesTests {
     @ValueSource(strings = {"startupProbe", "livenessProbe", "readinessProbe"})
     void probesUseAnAllowedHost(String probe) {
         assertThat(center.text(probe + ".httpGet.port")).isEqualTo("http");
-        assertThat(center.text(probe + ".httpGet.path")).matches("/(live|ready)z");
         assertThat(center.at(probe + ".httpGet.httpHeaders"))
                 .hasToString("[{\"name\":\"Host\",\"value\":\"localhost\"}]");
     }
@@ -120,6 +119,24 @@ class KubernetesTests {
 
         assertThat(Integer.parseInt(centers.text("spec.template.spec.terminationGracePeriodSeconds")))
                 .isGreaterThan(30 + pause);
+    }
+
+    /** Readiness tells when the backups are safe again, so the next center may stop. */
+    @Test
+    void rolloutsAndEvictionsTakeOneCenterAtATime() {
+        Manifest budget = object("PodDisruptionBudget", "dispatch");
+
+        assertThat(center.text("readinessProbe.httpGet.path")).isEqualTo("/readyz");
+        assertThat(centers.at("spec.updateStrategy")).hasToString("{\"type\":\"RollingUpdate\"}");
+        assertThat(budget.text("spec.maxUnavailable")).isEqualTo("1");
+        assertThat(budget.text("spec.unhealthyPodEvictionPolicy")).isEqualTo("IfHealthyBudget");
+    }
+
+    /** A center that waits for backups is not ready, and must not be killed for that. */
+    @ParameterizedTest
+    @ValueSource(strings = {"startupProbe", "livenessProbe"})
+    void probesThatKillDoNotWaitForReadiness(String probe) {
+        assertThat(center.text(probe + ".httpGet.path")).isEqualTo("/livez");
     }
 
     @Test
