@@ -160,3 +160,24 @@ is_ready() {
   health=$(get "$1" /readyz)
   [[ $health == HTTP/1.?' 200'* ]]
 }
+
+# is_safe PORT: whether the center at that port is ready and all heroes have their backups, so that one center may stop
+is_safe() { is_ready "$1" && [[ $(get "$1" /api/cluster) == *'"backupsSafe":true'* ]]; }
+
+# id_at PORT: the id of the center at that port, or nothing
+id_at() { self "$1" | sed 's/.*"id":"\([^"]*\)".*/\1/'; }
+
+# has_member PORT IDS: whether the cluster of the center at that port has one of these centers; one id per line
+has_member() { [ -n "$2" ] && get "$1" /api/centers | grep -F "$2" >/dev/null; }
+
+# Hides the message of bash about a killed process
+pause() { { sleep "$1"; } 2>/dev/null; }
+
+# await LIMIT COMMAND...: repeats a command until it succeeds; fails after that many seconds
+await() {
+  local deadline=$((SECONDS + $1))
+  until "${@:2}"; do
+    if [ "$SECONDS" -ge "$deadline" ]; then return 1; fi
+    pause 0.5
+  done
+}

@@ -198,6 +198,29 @@ class ContainerIT {
         assertThat(after.heroes().values()).allMatch(hero -> hero.hasTakenEachTurnOnce(INTERVAL));
     }
 
+    /** With two centers, as each replacement takes a start. */
+    @Test
+    void rollingRestartKeepsAllHeroesAndStopsAtARefusedCenter() {
+        centers = up(2);
+        List<String> database = containers("label=com.docker.compose.service=postgres");
+        List<String> all = containers();
+        Map<String, String> otherBackups = new HashMap<>(SETTINGS);
+        otherBackups.put("DISPATCH_CLUSTER_BACKUPS", "2");
+
+        Answer refused = Answer.of(otherBackups, "bin/compose-restart");
+
+        assertThat(refused.status()).as(refused.output()).isEqualTo(1);
+        assertThat(refused.output()).contains("DISPATCH_CLUSTER_BACKUPS", "did not start");
+        assertThat(containers()).isEqualTo(all).isEqualTo(containers("status=running"));
+
+        Answer restarted = Answer.of(SETTINGS, "bin/compose-restart");
+
+        assertThat(restarted.status()).as(restarted.output()).isZero();
+        assertThat(containers()).hasSize(3).filteredOn(all::contains).isEqualTo(database);
+        centers = awaitCenters(2);
+        assertNothingLost();
+    }
+
     /** The last one, because the other tests need the other discovery. */
     @Test
     @Order(Integer.MAX_VALUE)
@@ -300,6 +323,10 @@ class ContainerIT {
     /** Starts the database and this many centers, or stops the youngest ones, and waits until the rest is one cluster. */
     private static List<CenterContainer> up(int count) {
         compose("up", "--detach", "--no-build", "--scale", "center=" + count);
+        return awaitCenters(count);
+    }
+
+    private static List<CenterContainer> awaitCenters(int count) {
         List<CenterContainer> centers = containers("label=com.docker.compose.service=center").stream()
                 .map(id -> new CenterContainer(id, PROJECT + "_default"))
                 .toList();

@@ -18,7 +18,16 @@ class ScriptTests {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"bin/build", "bin/center", "bin/cluster", "bin/simulate", "bin/test", ".ci/engine"})
+    @ValueSource(
+            strings = {
+                "bin/build",
+                "bin/center",
+                "bin/cluster",
+                "bin/compose-restart",
+                "bin/simulate",
+                "bin/test",
+                ".ci/engine"
+            })
     void scriptWorksByLinksAndWithCdpath(String script) throws IOException {
         Path programs = Files.createDirectories(folder.resolve("my programs/bin"));
         Path project = folder.resolve("-project");
@@ -38,6 +47,13 @@ class ScriptTests {
             assertThat(mistake)
                     .isEqualTo(new Answer(1, "dispatch: unknown argument --halp; see %s --help%n".formatted(script)));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "resume"})
+    void commandForOneCenterNeedsItsCity(String command) {
+        assertThat(Answer.of(Map.of(), "bin/cluster", command))
+                .isEqualTo(new Answer(1, "dispatch: the city is missing: bin/cluster %s CITY%n".formatted(command)));
     }
 
     @Test
