@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
 
 /** {@code bin/cluster} as people use it, on ports 4900 to 4902, which must be free. */
 class ClusterLifecycleIT {
@@ -79,6 +80,8 @@ class ClusterLifecycleIT {
 
         settings.put("DISPATCH_STORE_ACKNOWLEDGE", "stored");
         restartEach(first, second);
+        drainAndResume();
+        restartByOneCommand();
 
         crashAll();
         assertThat(run("stop").output()).contains("no center answers any more");
@@ -173,6 +176,55 @@ class ClusterLifecycleIT {
         assertThat(scripts)
                 .extracting(script -> script.output().replaceFirst("Lost Metropolis", ""))
                 .noneMatch(output -> output.contains(" ERROR ") || output.contains("Lost "));
+    }
+
+    /** Leaves Capitol drained. */
+    private void drainAndResume() throws Exception {
+        assertFails("there is no center New York", "drain", "New York");
+
+        assertThat(run("drain", "Metropolis").exitStatus()).isZero();
+        assertThat(run("status").output()).containsPattern("Metropolis .* DRAINED ");
+        assertThat(run("drain", "Capitol").exitStatus()).isZero();
+        assertThat(GOTHAM.census().heroes().values()).extracting(Hero::center).containsOnly("Gotham");
+
+        HttpResponse<String> refused = GOTHAM.send("POST", "/api/centers/" + GOTHAM.idOf("Gotham") + "/drain");
+        String reason = new JsonMapper().readTree(refused.body()).path("detail").asString();
+        assertFails("refused: " + reason + "\n", "drain", "Gotham");
+        assertFails("Gotham stays up: 0 active centers would remain", "restart");
+
+        assertThat(run("resume", "Metropolis").exitStatus()).isZero();
+        assertThat(GOTHAM.census().heroes().values()).extracting(Hero::center).contains("Metropolis");
+    }
+
+    /** The first attempt has a setting that the others refuse; the second one also starts the center that is then missing. */
+    private void restartByOneCommand() throws Exception {
+        HeroSnapshot before = GOTHAM.census();
+        List<Script> owners =
+                scripts.stream().filter(script -> script.process().isAlive()).toList();
+        List<ProcessHandle> old =
+                owners.stream().flatMap(script -> script.centers().stream()).toList();
+
+        settings.put("DISPATCH_CLUSTER_BACKUPS", "2");
+        assertFails("Gotham did not start (exit status 1)", "restart");
+        assertThat(old).filteredOn(ProcessHandle::isAlive).hasSize(2);
+
+        settings.remove("DISPATCH_CLUSTER_BACKUPS");
+        Script restart = start("restart");
+        restart.awaitOutput("Ctrl-C stops the centers that were started here");
+
+        assertThat(restart.output()).contains("all three are restarted").doesNotContain(" ERROR ", "Lost ");
+        assertThat(restart.centers()).hasSize(3);
+        assertThat(owners).allSatisfy(owner -> assertThat(owner.exitStatus()).isZero());
+        assertThat(old).noneMatch(ProcessHandle::isAlive);
+        assertThat(GOTHAM.get("/api/centers").findValuesAsString("state"))
+                .containsExactly("ACTIVE", "ACTIVE", "ACTIVE");
+        GOTHAM.census().assertNothingLostSince(before, INTERVAL);
+    }
+
+    private void assertFails(String text, String... arguments) throws Exception {
+        Script script = run(arguments);
+        assertThat(script.output()).contains(text);
+        assertThat(script.exitStatus()).isEqualTo(1);
     }
 
     /** Also {@code bin/cluster} is killed, which the centers survive. */
