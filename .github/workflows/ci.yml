@@ -26,6 +26,11 @@ jobs:
     steps:
       - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends ca-certificates curl git
       - uses: actions/checkout@v7
+        with:
+          # UpgradeIT builds earlier commits
+          fetch-depth: 0
+      # The folder belongs to the user of the runner, not to root
+      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/setup-java@v6
         with:
           distribution: temurin

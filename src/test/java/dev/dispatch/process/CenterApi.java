@@ -119,7 +119,8 @@ record CenterApi(URI url, String password) {
                 .orElseThrow(() -> new AssertionError("No metric " + name));
     }
 
-    private HttpResponse<String> call(String method, String path, String json) throws IOException {
+    /** Like {@code send}, for callers that expect a center to be down. */
+    HttpResponse<String> call(String method, String path, String json) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(url.resolve(path))
                 .timeout(Duration.ofSeconds(20))
                 .header("Content-Type", "application/json")

@@ -95,6 +95,12 @@ final class CenterProcess {
         }
     }
 
+    /** Builds an earlier commit, and returns its copy of the project. */
+    static Path build(String commit) {
+        run(".ci/build-commit", commit);
+        return Path.of("target", "commits", commit);
+    }
+
     private static ProcessBuilder command(String... command) {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.matches("DISPATCH_.*|CITY_NAME|PORT"));

@@ -1,10 +1,25 @@
 package dev.dispatch.process;
 
+import dev.dispatch.roster.WorkerSnapshot;
+import dev.dispatch.superhero.Superhero;
+import dev.dispatch.superhero.Superhero.Activity;
+import dev.dispatch.superhero.Turn;
+import dev.dispatch.superhero.TurnRules;
 import java.time.Duration;
 import java.time.Instant;
 
 /** A hero as the API returns it. */
-record Hero(String name, int health, int turns, String center, Instant nextTurnAt, Instant enlistedAt) {
+record Hero(
+        String name,
+        int health,
+        Activity activity,
+        int fightsWon,
+        int fightsLost,
+        int rests,
+        int turns,
+        String center,
+        Instant nextTurnAt,
+        Instant enlistedAt) {
 
     /**
      * Whether no turn was skipped or taken twice: each turn moves the deadline by one interval, and nothing else moves it. The first
@@ -13,5 +28,13 @@ record Hero(String name, int health, int turns, String center, Instant nextTurnA
     boolean hasTakenEachTurnOnce(Duration interval) {
         Duration rounding = Duration.between(nextTurnAt, enlistedAt.plus(interval.multipliedBy(turns + 1L)));
         return !rounding.isNegative() && rounding.compareTo(interval.dividedBy(8)) < 0;
+    }
+
+    /** Whether a replay of its turns gives its health and counts. */
+    boolean isReplayOf(TurnRules rules) {
+        Superhero state = new Superhero(health, activity, fightsWon, fightsLost, rests);
+        WorkerSnapshot hero =
+                new WorkerSnapshot(name, state, enlistedAt.toEpochMilli(), turns, nextTurnAt.toEpochMilli(), 0, null);
+        return turns == 0 || !Turn.last(hero, rules, 1).isEmpty();
     }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.TestWatcher;
  */
 final class ProcessCluster implements BeforeAllCallback, AfterAllCallback, TestWatcher {
     private static final int CLUSTER_PORTS = 20;
+    private static final int HTTP_PORTS = 20;
 
     private final int firstPort = FreePorts.first();
     private final Map<String, String> settings = new HashMap<>();
@@ -50,8 +51,13 @@ final class ProcessCluster implements BeforeAllCallback, AfterAllCallback, TestW
 
     /** Starts centers at the same time, each on a free port. */
     List<CenterProcess> start(String... cities) {
+        return startIn(Path.of("."), cities);
+    }
+
+    /** The same in a copy of the project. */
+    List<CenterProcess> startIn(Path project, String... cities) {
         return Stream.of(cities)
-                .map(city -> start(Map.of("CITY_NAME", city, "PORT", nextHttpPort())))
+                .map(city -> startIn(project, "bin/center", Map.of("CITY_NAME", city, "PORT", nextHttpPort())))
                 .toList();
     }
 
@@ -99,7 +105,7 @@ final class ProcessCluster implements BeforeAllCallback, AfterAllCallback, TestW
     }
 
     private String nextHttpPort() {
-        return "" + (firstPort + CLUSTER_PORTS + centers.size());
+        return "" + (firstPort + CLUSTER_PORTS + centers.size() % HTTP_PORTS);
     }
 
     @Override
