@@ -81,7 +81,8 @@ public final class Bench implements Callable<Integer> {
         List<PeerSystem> peers = options.peers();
         int repeat = options.repeat(Scenario.DEFAULT_REPEAT);
         List<Path> checkouts = options.checkouts();
-        checkouts.forEach(Bench::build);
+        checkouts.forEach(checkout ->
+                build(checkout, new ProcessBuilder(checkout.resolve("bin/build").toString())));
         JvmOptions centerOptions = options.centerOptions(project);
         Versions versions = Versions.of(project.resolve("target/dispatch.jar"), System.getProperty("java.class.path"));
         Ports.requireFree();
@@ -129,11 +130,10 @@ public final class Bench implements Callable<Integer> {
         return scenario.report(context, rows);
     }
 
-    private static void build(Path checkout) {
+    /** Runs the command that builds a checkout, and shows its output. */
+    static void build(Path checkout, ProcessBuilder command) {
         try {
-            Process build = new ProcessBuilder(checkout.resolve("bin/build").toString())
-                    .inheritIO()
-                    .start();
+            Process build = command.inheritIO().start();
             if (build.waitFor() != 0) {
                 throw new BenchException("%s cannot be built".formatted(checkout));
             }

@@ -24,7 +24,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, workers, mortal, create, failover, store, read or live; default: all of these. Or faults, waiting or restart.")
+                    "Scenarios to run: start, idle, steady, workers, mortal, create, failover, store, read or live; default: all of these. Or faults, waiting, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -50,7 +50,7 @@ final class BenchOptions {
                     "Checkouts of Dispatch to compare, measured in this order, such as .,../before,.,../before; default: only this one.")
     private List<Path> checkouts = new ArrayList<>();
 
-    @Option(names = "--repeat", description = "Number of measurements; default: 3, and 20 in restart.")
+    @Option(names = "--repeat", description = "Number of measurements; default: 3, and 20 in restart and rolling.")
     private @Nullable Integer repeat;
 
     @Option(

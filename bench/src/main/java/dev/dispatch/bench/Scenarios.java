@@ -1,5 +1,6 @@
 package dev.dispatch.bench;
 
+import dev.dispatch.bench.RollingScenario.Change;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,8 +22,14 @@ final class Scenarios {
             new LiveScenario());
 
     /** Those that run only if they are named. */
-    private static final List<Scenario> SPECIAL =
-            List.of(new FaultScenario(), new WaitingScenario(), new RestartScenario());
+    private static final List<Scenario> SPECIAL = List.of(
+            new FaultScenario(),
+            new WaitingScenario(),
+            new RestartScenario(),
+            new RollingScenario("rolling", Change.values()),
+            new RollingScenario("rolling-upgrade", Change.UPGRADE),
+            new RollingScenario("rolling-restart", Change.RESTART),
+            new RollingScenario("rolling-drain", Change.DRAIN));
 
     private Scenarios() {}
 

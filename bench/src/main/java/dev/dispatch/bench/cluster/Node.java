@@ -101,6 +101,10 @@ public final class Node implements AutoCloseable {
         return ProcessMetrics.heapBytesAfterFullGc(process.pid());
     }
 
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
     /**
      * Checks that the process is running.
      *

@@ -38,7 +38,7 @@ public final class FaultRun {
         this.checker = new HeroChecker(
                 new TurnRules(FaultyCenters.TURN_INTERVAL, 0.25, 0.5, immortal ? 0 : MAX_POINTS, MAX_POINTS));
         this.clients = IntStream.range(0, FaultyCenters.USUAL)
-                .mapToObj(host -> new HeroClient(centers.network(), host, random.nextLong()))
+                .mapToObj(host -> new HeroClient(host, centers.route(host), false, random.nextLong()))
                 .toList();
     }
 

@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Three centers on hosts of a {@link FaultNetwork}, and a fourth host for one that joins. {@code close()} kills them. Only the static
@@ -105,6 +104,17 @@ public final class FaultyCenters implements AutoCloseable {
         return network;
     }
 
+    /** The route to a host, whether a center runs there or not. Thread-safe. */
+    HeroClient.Route route(int host) {
+        return (path, request) -> {
+            try {
+                return http.exchange(request.apply(change(network, host, path)).build());
+            } catch (BenchException e) {
+                return null; // no center runs there, or it did not answer
+            }
+        };
+    }
+
     /** Whether a center should be able to answer: it was started and not ended. */
     boolean isRunning(int host) {
         return running.containsKey(host);
@@ -125,7 +135,7 @@ public final class FaultyCenters implements AutoCloseable {
     }
 
     /** A request that may change something at a host. */
-    static HttpRequest.Builder change(FaultNetwork network, int host, String path) {
+    private static HttpRequest.Builder change(FaultNetwork network, int host, String path) {
         return HttpRequest.newBuilder(uri(network, host, path))
                 .timeout(CHANGE_TIMEOUT)
                 .header("Authorization", AUTHORIZATION);
@@ -247,18 +257,7 @@ public final class FaultyCenters implements AutoCloseable {
 
     /** All heroes by name, read page by page at one center; one that falls meanwhile can hide another. */
     Map<String, HeroReading> census(int host) {
-        Map<String, HeroReading> heroes = new HashMap<>();
-        int pages = 1;
-        for (int page = 0; page < pages; page++) {
-            JsonNode answer =
-                    http.json(uri(network, host, "/api/heroes?sort=name,asc&size=500&page=%d".formatted(page)));
-            answer.path("content").forEach(json -> {
-                HeroReading hero = HeroReading.of(json);
-                heroes.put(hero.hero().name(), hero);
-            });
-            pages = answer.path("page").path("totalPages").asInt();
-        }
-        return heroes;
+        return HeroReading.census(http, node(host), "sort=name,asc", 1);
     }
 
     /** One hero, read at one center. */

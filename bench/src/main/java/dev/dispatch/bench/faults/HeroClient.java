@@ -1,13 +1,10 @@
 package dev.dispatch.bench.faults;
 
 import dev.dispatch.bench.cluster.BenchException;
-import java.io.IOException;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,27 +14,36 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Enlists and terminates heroes through one center, one request at a time, and keeps what the center acknowledged. No other client
+ * Enlists and terminates heroes, one request at a time, and keeps what the centers acknowledged. No other client
  * uses its names. Its thread runs from {@code start()} to {@code stop()}; the other methods must not be called meanwhile.
  */
 final class HeroClient {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+    /** The first word of all names. */
+    static final String PREFIX = "Guest";
+
+    static final long PAUSE_MILLIS = 100;
 
     /** A slower answer may be that of a retry, after an attempt without an answer. */
     private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(1);
 
-    private static final long PAUSE_MILLIS = 100;
     private static final int HEROES = 150;
 
-    private final FaultNetwork network;
-    private final int host;
+    /** The way of requests to a center. */
+    interface Route {
+        /** Returns null if the outcome is unknown. {@code request} adds the method and the body. */
+        @Nullable
+        HttpResponse<String> send(String path, UnaryOperator<HttpRequest.Builder> request);
+    }
+
+    private final int number;
+    private final Route route;
+    private final boolean readsBack;
     private final Random random;
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
     private final JsonMapper json = new JsonMapper();
     private final Map<String, HeroFate> fates = new HashMap<>();
     private final Map<Integer, Integer> statuses = new TreeMap<>();
@@ -46,9 +52,11 @@ final class HeroClient {
     private volatile boolean stopped;
     private Thread thread = new Thread();
 
-    HeroClient(FaultNetwork network, int host, long seed) {
-        this.network = network;
-        this.host = host;
+    /** With {@code readsBack}, the client reads each hero after it has changed the hero. */
+    HeroClient(int number, Route route, boolean readsBack, long seed) {
+        this.number = number;
+        this.route = route;
+        this.readsBack = readsBack;
         this.random = new Random(seed);
     }
 
@@ -73,12 +81,12 @@ final class HeroClient {
 
     void start() {
         stopped = false;
-        thread = new Thread(this::run, "client-" + host);
+        thread = new Thread(this::run, "client-" + number);
         thread.setDaemon(true);
         thread.start();
     }
 
-    /** Ends the thread after its current request, of at most 12 s. */
+    /** Ends the thread after its current request. */
     void stop() {
         stopped = true;
         try {
@@ -92,10 +100,15 @@ final class HeroClient {
     private void run() {
         while (!stopped) {
             List<String> present = named(HeroFate.Kind.PRESENT);
-            if (random.nextInt(HEROES) >= present.size()) {
-                enlist(name());
+            boolean enlists = random.nextInt(HEROES) >= present.size();
+            String name = enlists ? name() : present.get(random.nextInt(present.size()));
+            if (enlists) {
+                enlist(name);
             } else {
-                terminate(present.get(random.nextInt(present.size())));
+                terminate(name);
+            }
+            if (readsBack) {
+                read(name);
             }
             try {
                 Thread.sleep(PAUSE_MILLIS);
@@ -122,13 +135,14 @@ final class HeroClient {
                 return gone.get(random.nextInt(gone.size()));
             }
         }
-        return "Hero %d-%d".formatted(host, names++);
+        return "%s %d-%d".formatted(PREFIX, number, names++);
     }
 
     private void enlist(String name) {
-        HttpResponse<String> answer = send(request("/api/heroes")
-                .header("Content-Type", "application/json")
-                .POST(BodyPublishers.ofString("{\"name\": \"%s\"}".formatted(name))));
+        HttpResponse<String> answer = route.send(
+                "/api/heroes",
+                request -> request.header("Content-Type", "application/json")
+                        .POST(BodyPublishers.ofString("{\"name\": \"%s\"}".formatted(name))));
         int status = count(answer);
         if (answer != null && status == 201) {
             Instant enlistedAt = Instant.parse(
@@ -143,9 +157,7 @@ final class HeroClient {
 
     private void terminate(String name) {
         long start = System.nanoTime();
-        HttpResponse<String> answer = send(request("/api/heroes/"
-                        + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"))
-                .DELETE());
+        HttpResponse<String> answer = route.send(path(name), HttpRequest.Builder::DELETE);
         int status = count(answer);
         if (status == 204) {
             fates.put(name, HeroFate.ABSENT);
@@ -160,19 +172,16 @@ final class HeroClient {
         }
     }
 
-    private HttpRequest.Builder request(String path) {
-        return FaultyCenters.change(network, host, path);
+    private void read(String name) {
+        int status = count(route.send(path(name), HttpRequest.Builder::GET));
+        HeroFate.Kind known = fates.getOrDefault(name, HeroFate.UNKNOWN).kind();
+        if (status == 200 ? known == HeroFate.Kind.ABSENT : status == 404 && known == HeroFate.Kind.PRESENT) {
+            violations.add("reading %s, which must be %s, was answered with %d".formatted(name, known, status));
+        }
     }
 
-    private @Nullable HttpResponse<String> send(HttpRequest.Builder request) {
-        try {
-            return http.send(request.build(), BodyHandlers.ofString());
-        } catch (IOException e) {
-            return null; // no center runs there, or it did not answer
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return null;
-        }
+    private static String path(String name) {
+        return "/api/heroes/" + URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     private int count(@Nullable HttpResponse<String> answer) {

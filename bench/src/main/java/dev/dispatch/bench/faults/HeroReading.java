@@ -1,5 +1,7 @@
 package dev.dispatch.bench.faults;
 
+import dev.dispatch.bench.cluster.Http;
+import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.superhero.Superhero;
 import dev.dispatch.superhero.Superhero.Activity;
@@ -7,6 +9,8 @@ import dev.dispatch.superhero.Turn;
 import dev.dispatch.superhero.TurnRules;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -32,6 +36,26 @@ record HeroReading(WorkerSnapshot hero, Instant at) {
                 0,
                 null);
         return new HeroReading(hero, Instant.now());
+    }
+
+    /**
+     * The heroes of a query by name, read page by page.
+     *
+     * @param query such as {@code sort=name,asc}
+     * @param step 1 for all pages, 10 for every tenth one
+     */
+    static Map<String, HeroReading> census(Http http, Node center, String query, int step) {
+        Map<String, HeroReading> heroes = new HashMap<>();
+        int pages = 1;
+        for (int page = 0; page < pages; page += step) {
+            JsonNode answer = http.json(center.uri("/api/heroes?%s&size=500&page=%d".formatted(query, page)));
+            answer.path("content").forEach(json -> {
+                HeroReading hero = of(json);
+                heroes.put(hero.hero().name(), hero);
+            });
+            pages = answer.path("page").path("totalPages").asInt();
+        }
+        return heroes;
     }
 
     private static long millis(JsonNode time) {

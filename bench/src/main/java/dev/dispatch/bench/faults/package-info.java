@@ -1,4 +1,4 @@
-/** Faults of real centers in network namespaces, and whether what the centers acknowledged holds afterwards. */
+/** Faults and planned changes of real centers, and whether what the centers acknowledged holds afterwards. */
 @NullMarked
 package dev.dispatch.bench.faults;
 
