@@ -87,7 +87,7 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
             String other = older.getAttribute(setting);
             if (!Set.of(MemberConfig.PROCESS, MemberConfig.KINDS).contains(setting) && !value.equals(other)) {
                 throw new StartRefusedException(
-                        "%s is %s, but %s at the center at %s; all centers of a cluster must have the same"
+                        "%s is %s, but %s at the center at %s; all centers of a cluster must have the same. To change it, stop all centers first"
                                 .formatted(setting, value, other, where));
             }
         });

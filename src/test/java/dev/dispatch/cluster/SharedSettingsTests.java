@@ -22,7 +22,8 @@ class SharedSettingsTests extends SharedClusterTest {
                 .hasRootCauseInstanceOf(StartRefusedException.class)
                 .rootCause()
                 .hasMessage("DISPATCH_HERO_MAX_RECOVERY is 7, but 40 at the center at "
-                        + gotham.centers().all().get(0).url() + "; all centers of a cluster must have the same");
+                        + gotham.centers().all().get(0).url()
+                        + "; all centers of a cluster must have the same. To change it, stop all centers first");
         assertThat(gotham.centers().all()).hasSize(3);
     }
 

@@ -26,6 +26,7 @@ class ScriptTests {
                 "bin/compose-restart",
                 "bin/simulate",
                 "bin/test",
+                ".ci/build-commit",
                 ".ci/engine"
             })
     void scriptWorksByLinksAndWithCdpath(String script) throws IOException {
