@@ -27,7 +27,8 @@ class ScriptTests {
                 "bin/simulate",
                 "bin/test",
                 ".ci/build-commit",
-                ".ci/engine"
+                ".ci/engine",
+                ".ci/production"
             })
     void scriptWorksByLinksAndWithCdpath(String script) throws IOException {
         Path programs = Files.createDirectories(folder.resolve("my programs/bin"));

@@ -53,10 +53,16 @@ class AuditTests extends LoginCenterTest {
         api("POST", "/api/heroes", "{\"name\": \"Audited Three\"}");
         api("DELETE", "/api/heroes?search=audited", "");
         assertLatest("TERMINATED", "1 superhero that match audited");
+        String center = "/centers/"
+                + Visitor.json(api("GET", "/api/centers", "")).at("/0/id").asString();
+        api("POST", "/api" + center + "/resume", "");
+        assertLatest("CENTER_RESUMED", "Gotham");
 
         logIn("");
         assertLatest("LOGGED_IN", "");
         visitor.page("/");
+        visitor.form(center + "/resume", Map.of());
+        assertLatest("CENTER_RESUMED", "Gotham");
         visitor.form("/heroes", Map.of("name", "Audited Four"));
         assertLatest("ENLISTED", "Audited Four");
         visitor.form("/terminations", Map.of("hero", "Audited Four"));
@@ -68,6 +74,7 @@ class AuditTests extends LoginCenterTest {
 
         // nothing was changed
         assertThat(api("DELETE", "/api/centers/" + UNKNOWN, "").statusCode()).isEqualTo(404);
+        assertThat(api("POST", "/api" + center + "/drain", "").statusCode()).isEqualTo(409);
         assertThat(api("DELETE", "/api/heroes/Nobody", "").statusCode()).isEqualTo(404);
         assertLatest("TERMINATION_UNDONE", plan.group(1));
     }
@@ -161,6 +168,9 @@ class AuditTests extends LoginCenterTest {
                         "DELETE /api/heroes/",
                         "DELETE /api/heroes",
                         "DELETE /api/centers/{id}",
+                        "POST /api/centers/{id}/drain",
+                        "POST /api/centers/{id}/resume",
+                        "POST /centers/{id}/{action:drain|resume}",
                         "POST /heroes",
                         "POST /terminations",
                         "POST /terminations/{id}/undo",
