@@ -68,8 +68,9 @@ public class AloneCheck {
         } else if (cluster.discovery() == Discovery.MULTICAST) {
             remedy = "Start them, or set DISPATCH_CLUSTER_DISCOVERY=tcp if the network drops multicast.";
         } else {
-            remedy = "Start them with DISPATCH_CLUSTER_NAME=%s, and allow TCP port %d between the machines."
-                    .formatted(cluster.name(), cluster.port());
+            remedy =
+                    "Check that they run with DISPATCH_CLUSTER_NAME=%s, and that this machine reaches their TCP port %d."
+                            .formatted(cluster.name(), cluster.port());
         }
         return "It expects others at DISPATCH_CLUSTER_MEMBERS=%s. %s"
                 .formatted(String.join(",", cluster.members()), remedy);

@@ -17,9 +17,9 @@ class AloneCheckTests {
         0.0.0.0   | tcp       | localhost                     |
         0.0.0.0   | tcp       | 127.0.0.1                     | without DISPATCH_CLUSTER_MEMBERS. Set that
         0.0.0.0   | multicast | 127.0.0.1                     | without DISPATCH_CLUSTER_MEMBERS. Set that
-        127.0.0.1 | tcp       | 127.0.0.1:5701,127.0.0.1:5702 | Start them with DISPATCH_CLUSTER_NAME=dispatch
-        0.0.0.0   | tcp       | 198.51.100.7                  | =198.51.100.7. Start them with
-        ::        | tcp       | [2001:db8::7]:5701            | allow TCP port 5701 between the machines
+        127.0.0.1 | tcp       | 127.0.0.1:5701,127.0.0.1:5702 | they run with DISPATCH_CLUSTER_NAME=dispatch
+        0.0.0.0   | tcp       | 198.51.100.7                  | =198.51.100.7. Check that
+        ::        | tcp       | [2001:db8::7]:5701            | reaches their TCP port 5701
         127.0.0.1 | tcp       | 198.51.100.7                  | Set DISPATCH_BIND_ADDRESS
         0.0.0.0   | multicast | 198.51.100.7                  | set DISPATCH_CLUSTER_DISCOVERY=tcp
         """)
