@@ -34,7 +34,7 @@ class WorkersPictures {
             browser.awaitText("tbody", "No route");
             browser.awaitText("tbody", "paused");
             assertThat(picture(browser, "workers", "light")).hasSizeLessThan(80_000);
-            browser.resize(375, 1000);
+            browser.resize(375, 1150);
             picture(browser, "workers-phone", "dark");
 
             browser.resize(1200, 670);
