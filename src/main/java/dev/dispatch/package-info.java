@@ -8,6 +8,7 @@
  *   <li>{@code cluster}: the centers and their cities, joining, leaving and shutdown
  *   <li>{@code registry}, {@code registry.protocol}: all workers of the cluster: enlist, find, terminate
  *   <li>{@code store}: the database that remembers workers when the last center has stopped
+ *   <li>{@code state}: the states of workers as JSON, kept exactly
  *   <li>{@code worker}: what applications use to run workers of their own
  *   <li>{@code patrol}: the loop that takes due turns on the center that owns the workers
  *   <li>{@code superhero}: the workers of a center that is no application: their state, the rules of a turn, their names

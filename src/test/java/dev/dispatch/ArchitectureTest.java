@@ -50,6 +50,7 @@ class ArchitectureTest {
             "registry.protocol",
             "registry",
             "store",
+            "state",
             "worker",
             "patrol",
             "superhero",
@@ -68,6 +69,7 @@ class ArchitectureTest {
             "feed", Set.of("web", "web.security", "web.api", "web.console", "live", "operations"),
             "history", Set.of("web.console", "live", "operations"),
             "registry.protocol", Set.of("registry", "worker", "patrol", "web.console"),
+            "state", Set.of("worker"),
             "worker", Set.of(),
             "web.api", Set.of(),
             "live", Set.of("operations"));

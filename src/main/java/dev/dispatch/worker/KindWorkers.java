@@ -14,7 +14,7 @@ import dev.dispatch.roster.WorkerOrder;
 import dev.dispatch.roster.WorkerQuery;
 import dev.dispatch.roster.WorkerSelection;
 import dev.dispatch.roster.WorkerSnapshot;
-import dev.dispatch.worker.StateCodec.Decoded;
+import dev.dispatch.state.StateCodec.Decoded;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

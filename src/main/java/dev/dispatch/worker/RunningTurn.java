@@ -5,7 +5,7 @@ import dev.dispatch.roster.Task;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.Tasks.Outcome;
 import dev.dispatch.roster.WorkerSnapshot;
-import dev.dispatch.worker.StateCodec.Decoded;
+import dev.dispatch.state.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -8,6 +8,7 @@ import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.WorkerSnapshot;
+import dev.dispatch.state.StateCodec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

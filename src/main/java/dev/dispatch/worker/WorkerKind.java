@@ -1,6 +1,7 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.worker.StateCodec.Decoded;
+import dev.dispatch.state.StateCodec;
+import dev.dispatch.state.StateCodec.Decoded;
 import java.util.function.Supplier;
 
 /**

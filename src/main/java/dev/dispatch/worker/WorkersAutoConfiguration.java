@@ -2,6 +2,7 @@ package dev.dispatch.worker;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.state.StateCodec;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.Locale;

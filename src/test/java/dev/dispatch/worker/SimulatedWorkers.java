@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.state.StateCodec;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.ArrayList;

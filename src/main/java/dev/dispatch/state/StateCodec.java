@@ -1,4 +1,4 @@
-package dev.dispatch.worker;
+package dev.dispatch.state;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
@@ -18,20 +19,20 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Writes the states of a kind as JSON. Fields that only another version of the application knows stay as they are. */
-final class StateCodec<S> {
+public final class StateCodec<S> {
     /**
      * A decoded state.
      *
      * @param hasUnknown whether the JSON has fields that the type lacks
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Decoded<S>(S state, byte[] json, boolean hasUnknown) {}
+    public record Decoded<S>(S state, byte[] json, boolean hasUnknown) {}
 
     private final ObjectMapper mapper;
     private final ObjectReader reader;
     private final ObjectWriter writer;
 
-    StateCodec(ObjectMapper mapper, JavaType type) {
+    public StateCodec(ObjectMapper mapper, JavaType type) {
         this.mapper = mapper;
         this.reader = mapper.readerFor(type)
                 .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -42,12 +43,12 @@ final class StateCodec<S> {
         this.writer = mapper.writerFor(type);
     }
 
-    byte[] write(S state) {
+    public byte[] write(S state) {
         return writer.writeValueAsBytes(state);
     }
 
     /** Throws an {@link IllegalStateException} if the JSON does not fit the type, such as with a new constant of an enum. */
-    Decoded<S> read(byte[] json) {
+    public Decoded<S> read(byte[] json) {
         try {
             try {
                 return new Decoded<>(reader.readValue(json), json, false);
@@ -66,8 +67,13 @@ final class StateCodec<S> {
         }
     }
 
+    /** Returns why the JSON is a state in another spelling, or null if it is not. */
+    public @Nullable String misspelling(byte[] json) {
+        return null;
+    }
+
     /** Writes the state that follows another one. */
-    byte[] write(S state, Decoded<S> before) {
+    public byte[] write(S state, Decoded<S> before) {
         byte[] json = write(state);
         if (!before.hasUnknown()) {
             return json;

@@ -1,9 +1,9 @@
-package dev.dispatch.worker;
+package dev.dispatch.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import dev.dispatch.worker.StateCodec.Decoded;
+import dev.dispatch.state.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
