@@ -44,6 +44,7 @@ class ArchitectureTest {
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
             "roster",
+            "schedule",
             "settings",
             "cluster.member",
             "cluster",

@@ -1,10 +1,12 @@
 package dev.dispatch.roster;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param losses how many processes in a row were lost during an attempt
  * @param failure the last one; null if no attempt has ever failed
  * @param attempt the one that runs; null if none does
+ * @param schedule see {@link Deadline}, as for {@code plannedAt}
+ * @param edit the checksum of all states that callers have set instead of another one; 0 before the first. Part of the id of a turn
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 public record Task(
@@ -30,7 +34,10 @@ public record Task(
         boolean paused,
         int losses,
         @Nullable Failure failure,
-        @Nullable Attempt attempt) {
+        @Nullable Attempt attempt,
+        long schedule,
+        long plannedAt,
+        int edit) {
     public static final long NO_TURN = Long.MIN_VALUE;
 
     /** The attempt after so many losses is the last one until somebody resumes the worker. */
@@ -45,6 +52,9 @@ public record Task(
             .thenComparing(Task::paused)
             .thenComparingLong(Task::heldUntil)
             .thenComparingLong(Task::lastDueAt)
+            .thenComparingLong(Task::schedule)
+            .thenComparingLong(Task::plannedAt)
+            .thenComparingInt(Task::edit)
             .thenComparingInt(Task::losses)
             .thenComparingInt(Task::tookMillis)
             .thenComparing(task -> String.valueOf(task.failure));
@@ -79,9 +89,35 @@ public record Task(
      */
     public record Attempt(long token, UUID process, long dueAt, long since) {}
 
+    /**
+     * When a worker is due, and why. Times are in epoch milliseconds.
+     *
+     * @param at when its next turn is due; {@link Roster#NEVER} if none is
+     * @param schedule the fingerprint of the schedule that the worker had then; {@link #UNKNOWN} if an earlier version has stored it
+     * @param plannedAt the time that this schedule gave. It is later than {@code at} while an extra turn is due, and {@link Roster#NEVER} if a
+     *     turn has chosen the deadline itself
+     */
+    public record Deadline(long at, long schedule, long plannedAt) {
+        public static final long UNKNOWN = 0;
+
+        /** A deadline that a schedule has given. */
+        public static Deadline planned(long at, long schedule) {
+            return new Deadline(at, schedule, at);
+        }
+
+        /** A deadline that overrides a schedule. */
+        public static Deadline chosen(long at, long schedule) {
+            return new Deadline(at, schedule, Roster.NEVER);
+        }
+
+        public boolean isPlanned() {
+            return at == plannedAt;
+        }
+    }
+
     /** A new task. */
-    public Task(byte[] state, long now) {
-        this(state, now, NO_TURN, 0, 0, false, 0, null, null);
+    public Task(byte[] state, Deadline first, long now) {
+        this(state, now, NO_TURN, 0, 0, false, 0, null, null, first.schedule(), first.plannedAt(), 0);
     }
 
     /** Compares the state by content, so that an owner and its backups find the same duplicates in a merge. */
@@ -119,13 +155,18 @@ public record Task(
         return failure != null && isFailing() ? failure.dueAt() : dueAt;
     }
 
+    /** The deadline of the present turn with its reasons; {@code dueAt} is as for {@link #turnDueAt}. */
+    public Deadline deadline(long dueAt) {
+        return new Deadline(turnDueAt(dueAt), schedule, plannedAt);
+    }
+
     /** With null, forgets an attempt that has not begun. */
     Task running(@Nullable Attempt next) {
-        return new Task(state, version, lastDueAt, tookMillis, heldUntil, paused, losses, failure, next);
+        return with(version, tookMillis, heldUntil, paused, losses, failure, next);
     }
 
     Task held(long until) {
-        return new Task(state, version, lastDueAt, tookMillis, until, paused, losses, failure, attempt);
+        return with(version, tookMillis, until, paused, losses, failure, attempt);
     }
 
     /** The process has ended during the attempt, perhaps because of it. */
@@ -139,23 +180,85 @@ public record Task(
                         "Paused, as an instance ended or ran out of memory during this turn, %d times in a row"
                                 .formatted(lost))
                 : failure;
-        return new Task(state, nextVersion, lastDueAt, tookMillis, until, paused || isSuspect(), lost, cause, null);
+        return with(nextVersion, tookMillis, until, paused || isSuspect(), lost, cause, null);
     }
 
-    Task committed(byte[] nextState, Attempt ended, int took, long nextVersion) {
-        return new Task(nextState, nextVersion, turnDueAt(ended.dueAt()), took, heldUntil, paused, 0, past(), null);
+    Task committed(byte[] nextState, Deadline next, Attempt ended, int took, long nextVersion) {
+        return new Task(
+                nextState,
+                nextVersion,
+                turnDueAt(ended.dueAt()),
+                took,
+                heldUntil,
+                paused,
+                0,
+                past(),
+                null,
+                next.schedule(),
+                next.plannedAt(),
+                edit);
     }
 
     Task failed(String message, Attempt ended, int took, long now, long nextVersion) {
-        return new Task(state, nextVersion, lastDueAt, took, heldUntil, paused, 0, failure(ended, now, message), null);
+        return with(nextVersion, took, heldUntil, paused, 0, failure(ended, now, message), null);
     }
 
-    Task updated(byte[] nextState, long nextVersion) {
-        return new Task(nextState, nextVersion, lastDueAt, tookMillis, 0, paused, losses, past(), null);
+    Task updated(byte[] nextState, Deadline next, long nextVersion) {
+        int nextEdit = Arrays.equals(state, nextState) ? edit : checksum(nextState);
+        return new Task(
+                nextState,
+                nextVersion,
+                lastDueAt,
+                tookMillis,
+                0,
+                paused,
+                losses,
+                past(),
+                null,
+                next.schedule(),
+                next.plannedAt(),
+                nextEdit);
+    }
+
+    private int checksum(byte[] nextState) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(ByteBuffer.allocate(Integer.BYTES).putInt(edit).array());
+        checksum.update(nextState);
+        return (int) checksum.getValue();
+    }
+
+    /** Keeps the version, so that any other change wins in a merge. */
+    Task rescheduled(Deadline next) {
+        return new Task(
+                state,
+                version,
+                lastDueAt,
+                tookMillis,
+                heldUntil,
+                paused,
+                losses,
+                failure,
+                attempt,
+                next.schedule(),
+                next.plannedAt(),
+                edit);
     }
 
     Task steered(boolean nowPaused, long nextVersion) {
-        return new Task(state, nextVersion, lastDueAt, tookMillis, 0, nowPaused, 0, failure, attempt);
+        return with(nextVersion, tookMillis, 0, nowPaused, 0, failure, attempt);
+    }
+
+    /** A task with the same state and schedule. */
+    private Task with(
+            long nextVersion,
+            int took,
+            long until,
+            boolean isPaused,
+            int lost,
+            @Nullable Failure last,
+            @Nullable Attempt running) {
+        return new Task(
+                state, nextVersion, lastDueAt, took, until, isPaused, lost, last, running, schedule, plannedAt, edit);
     }
 
     private Failure failure(Attempt ended, long now, String message) {

@@ -2,6 +2,7 @@ package dev.dispatch.roster;
 
 import dev.dispatch.roster.RosterSnapshot.TaskColumns;
 import dev.dispatch.roster.Task.Attempt;
+import dev.dispatch.roster.Task.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -95,7 +96,7 @@ public final class Tasks {
      * What came of an attempt, or how a new worker begins.
      *
      * @param state the next state; null unless the attempt was completed
-     * @param nextTurnAt when the next turn or attempt is due, in epoch milliseconds; {@link Roster#NEVER} if none is
+     * @param next when the next turn or attempt is due
      * @param failure why the attempt failed; empty if it did not
      * @param tookMillis the duration of the attempt
      */
@@ -104,12 +105,12 @@ public final class Tasks {
             String name,
             long token,
             byte @Nullable [] state,
-            long nextTurnAt,
+            Deadline next,
             String failure,
             Outcome outcome,
             int tookMillis) {
-        public static Result ofNew(String name, byte[] state, long firstTurnAt) {
-            return new Result(name, 0, state, firstTurnAt, "", Outcome.COMPLETED, 0);
+        public static Result ofNew(String name, byte[] state, Deadline first) {
+            return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0);
         }
 
         public boolean isFailure() {
@@ -128,6 +129,8 @@ public final class Tasks {
             String[] names,
             long[] tokens,
             long[] nextTurnAt,
+            long[] schedules,
+            long[] plannedAt,
             String[] failures,
             int[] tookMillis,
             int[] lengths,
@@ -140,7 +143,13 @@ public final class Tasks {
             return new Results(
                     results.stream().map(Result::name).toArray(String[]::new),
                     results.stream().mapToLong(Result::token).toArray(),
-                    results.stream().mapToLong(Result::nextTurnAt).toArray(),
+                    results.stream().mapToLong(result -> result.next().at()).toArray(),
+                    results.stream()
+                            .mapToLong(result -> result.next().schedule())
+                            .toArray(),
+                    results.stream()
+                            .mapToLong(result -> result.next().plannedAt())
+                            .toArray(),
                     results.stream().map(Result::failure).toArray(String[]::new),
                     results.stream().mapToInt(Result::tookMillis).toArray(),
                     results.stream().mapToInt(Results::length).toArray(),
@@ -161,7 +170,7 @@ public final class Tasks {
                         names[i],
                         tokens[i],
                         state,
-                        nextTurnAt[i],
+                        new Deadline(nextTurnAt[i], schedules[i], plannedAt[i]),
                         failures[i],
                         OUTCOMES[Math.max(0, -lengths[i])],
                         tookMillis[i]));
@@ -254,8 +263,8 @@ public final class Tasks {
         tasks.forEach(task -> byName.putIfAbsent(task.name(), task));
         return roster.enlist(command, byName.keySet(), now, (name, at) -> {
             Result task = Objects.requireNonNull(byName.get(name));
-            Task first = new Task(Objects.requireNonNull(task.state()), now);
-            return new WorkerSnapshot(name, first, at, 0, task.nextTurnAt(), 0, null);
+            Task first = new Task(Objects.requireNonNull(task.state()), task.next(), now);
+            return new WorkerSnapshot(name, first, at, 0, task.next().at(), 0, null);
         });
     }
 
@@ -284,7 +293,7 @@ public final class Tasks {
      * @param enlistedAt of the worker that was read, as is its {@link Task#revision}
      */
     public Update update(
-            UUID command, String name, long enlistedAt, long revision, byte[] state, long nextTurnAt, long now) {
+            UUID command, String name, long enlistedAt, long revision, byte[] state, Deadline next, long now) {
         if (roster.processed.answerTo(command, now) != null) {
             return Update.MADE;
         }
@@ -297,9 +306,28 @@ public final class Tasks {
             workers.tasks[slot] = task.held(now + HOLD_MILLIS);
             return task.attempt() != null ? Update.BUSY : Update.OUTDATED;
         }
-        change(slot, task.updated(state, nextVersion(task, now)), nextTurnAt, true);
+        change(slot, task.updated(state, next, nextVersion(task, now)), next.at(), true);
         roster.processed.record(command, 1, now);
         return Update.MADE;
+    }
+
+    /**
+     * Sets the deadlines of workers whose schedule has changed with the application, and returns how many. Skips workers that run, or have
+     * changed since they were read. Idempotent.
+     *
+     * @param deadlines each with the {@link Task#revision} that was read as its token
+     */
+    public int reschedule(Results deadlines) {
+        int[] rescheduled = {0};
+        deadlines.forEach(result -> {
+            int slot = workers.find(result.name());
+            Task task = slot == NameIndex.ABSENT ? null : workers.tasks[slot];
+            if (task != null && task.attempt() == null && task.revision() == result.token()) {
+                change(slot, task.rescheduled(result.next()), result.next().at(), true);
+                rescheduled[0]++;
+            }
+        });
+        return rescheduled[0];
     }
 
     /** How somebody intervenes in the turns of workers. */
@@ -487,10 +515,10 @@ public final class Tasks {
         long version = nextVersion(task, now);
         Task ended = state == null
                 ? task.failed(result.failure(), attempt, result.tookMillis(), now, version)
-                : task.committed(state, attempt, result.tookMillis(), version);
+                : task.committed(state, result.next(), attempt, result.tookMillis(), version);
         workers.turns[slot] += state == null ? 0 : 1;
-        long next =
-                workers.nextTurnAt[slot] == attempt.dueAt() ? result.nextTurnAt() : Math.min(now, result.nextTurnAt());
+        long due = result.next().at();
+        long next = workers.nextTurnAt[slot] == attempt.dueAt() ? due : Math.min(now, due);
         change(slot, ended, next, isToBeSaved || task.paused() || period(slot, attempt.dueAt()) != period(slot, next));
     }
 

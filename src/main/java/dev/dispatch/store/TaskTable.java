@@ -2,6 +2,7 @@ package dev.dispatch.store;
 
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tombstone;
 import dev.dispatch.roster.WorkerSnapshot;
 import java.nio.charset.StandardCharsets;
@@ -168,7 +169,10 @@ final class TaskTable extends Database implements Dialect.Upsert {
                         row.getInt("paused") != 0,
                         0,
                         failure,
-                        null),
+                        null,
+                        Deadline.UNKNOWN,
+                        Roster.NEVER,
+                        0),
                 row.getLong("enlisted_at"),
                 row.getInt("turn"),
                 time(row, "next_turn_at", Roster.NEVER),

@@ -7,6 +7,7 @@ import dev.dispatch.registry.protocol.RosterQuery;
 import dev.dispatch.registry.protocol.TaskCommand;
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.WorkerLookup;
 import dev.dispatch.roster.WorkerName;
@@ -71,7 +72,7 @@ class KindWorkers<S> implements Workers<S> {
         for (Map.Entry<String, S> entry : states.entrySet()) {
             String name = new WorkerName(entry.getKey()).value();
             S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + name + " is null");
-            long dueAt = kind.schedule(state).first(now, (double) place / states.size());
+            Deadline dueAt = kind.timing(state).afterEnlistment(now, (double) place / states.size());
             byte[] json = kind.write(state);
             if (place == 0) {
                 var unused = kind.codec().read(json); // else each turn would fail
@@ -168,18 +169,20 @@ class KindWorkers<S> implements Workers<S> {
             S after = Objects.requireNonNull(
                     change.apply(before.state()), "The update returned null instead of the new state");
             long now = clock.millis();
+            Deadline known = task.deadline(worker.nextTurnAt());
+            if (known.schedule() == Deadline.UNKNOWN) {
+                known = kind.timing(before.state()).afterDeploy(known, task.lastDueAt(), now, 0);
+            }
+            Deadline next = kind.timing(after).afterUpdate(known, task.lastDueAt(), now);
             TaskCommand.UpdateTask update = new TaskCommand.UpdateTask(
                     UUID.randomUUID(),
                     worker.name(),
                     worker.enlistedAt(),
                     task.revision(),
                     kind.write(after, before),
-                    kind.schedule(after)
-                            .afterUpdate(
-                                    kind.schedule(before.state()),
-                                    task.lastDueAt(),
-                                    task.turnDueAt(worker.nextTurnAt()),
-                                    now),
+                    next.at(),
+                    next.schedule(),
+                    next.plannedAt(),
                     now);
             Tasks.Update result = Tasks.Update.values()[execute(named(name), update)];
             if (result == Tasks.Update.MADE) {

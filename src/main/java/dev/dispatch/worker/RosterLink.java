@@ -115,7 +115,8 @@ final class RosterLink {
             return;
         }
         long wait = Math.max(MIN_COLLECT_MILLIS, Math.min(MAX_COLLECT_MILLIS, result.tookMillis() / 10));
-        deliverAt = Math.min(deliverAt, Math.min(now + wait, Math.max(now, result.nextTurnAt())));
+        deliverAt = Math.min(
+                deliverAt, Math.min(now + wait, Math.max(now, result.next().at())));
         results.add(result);
     }
 

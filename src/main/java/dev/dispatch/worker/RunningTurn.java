@@ -2,9 +2,11 @@ package dev.dispatch.worker;
 
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.Tasks.Outcome;
 import dev.dispatch.roster.WorkerSnapshot;
+import dev.dispatch.schedule.Timing;
 import dev.dispatch.state.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -94,15 +96,14 @@ final class RunningTurn<S> implements Turn {
             before = kind.codec().read(task.state());
             S after = kind.worker().get().turn(before.state(), this);
             if (finishes) {
-                end(Outcome.FINISHED, null, Roster.NEVER, "");
+                end(Outcome.FINISHED, null, dueAt(Roster.NEVER), "");
             } else if (after == null) {
                 throw new IllegalStateException("The turn returned null instead of the new state");
             } else {
                 byte[] state = kind.write(after, before);
                 long now = clock.millis();
-                long next = delay != null
-                        ? now + delay.toMillis()
-                        : kind.schedule(after).afterTurn(task.turnDueAt(attempt.dueAt()), now);
+                Timing timing = kind.timing(after);
+                Deadline next = delay != null ? timing.afterDelay(delay, now) : timing.afterTurn(deadline(), now);
                 end(Outcome.COMPLETED, state, next, "");
             }
         } catch (Throwable failure) {
@@ -112,9 +113,17 @@ final class RunningTurn<S> implements Turn {
                     kind.name(),
                     failure); // KindMetrics warns without a trace
             boolean isFatal = NestedExceptionUtils.getMostSpecificCause(failure) instanceof OutOfMemoryError;
-            end(isFatal ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, retryAt(before), message(failure));
+            end(isFatal ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt(before)), message(failure));
         }
         return true;
+    }
+
+    private Deadline deadline() {
+        return task.deadline(attempt.dueAt());
+    }
+
+    private Deadline dueAt(long time) {
+        return new Deadline(time, task.schedule(), task.plannedAt());
     }
 
     private synchronized boolean begin() {
@@ -160,13 +169,13 @@ final class RunningTurn<S> implements Turn {
         }
     }
 
-    private synchronized void end(Outcome outcome, byte @Nullable [] state, long nextTurnAt, String failure) {
+    private synchronized void end(Outcome outcome, byte @Nullable [] state, Deadline next, String failure) {
         thread = null;
         var unused = Thread.interrupted(); // meant for this turn, not for the next one in this thread
         CURRENT.remove();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
-        result = new Tasks.Result(worker.name(), attempt.token(), state, nextTurnAt, failure, outcome, millis);
+        result = new Tasks.Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
     }
 
     /** After a pause, or with the next turn of the schedule if that comes first. */
@@ -176,7 +185,11 @@ final class RunningTurn<S> implements Turn {
         try {
             return before == null
                     ? retry
-                    : Math.min(retry, kind.schedule(before.state()).afterTurn(task.turnDueAt(attempt.dueAt()), now));
+                    : Math.min(
+                            retry,
+                            kind.timing(before.state())
+                                    .afterTurn(deadline(), now)
+                                    .at());
         } catch (RuntimeException | Error e) {
             log.debug("The schedule of {} ({}) failed, too", name(), kind.name(), e);
             return retry;
@@ -212,7 +225,9 @@ final class RunningTurn<S> implements Turn {
     @Override
     public String id() {
         String turn = "%s/%s/%d/%d".formatted(kind.name(), worker.name(), worker.enlistedAt(), worker.turns());
-        return UUID.nameUUIDFromBytes(turn.getBytes(StandardCharsets.UTF_8)).toString();
+        String edit = task.edit() == 0 ? "" : "#" + task.edit();
+        return UUID.nameUUIDFromBytes((turn + edit).getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     @Override

@@ -1,7 +1,9 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.schedule.Timing;
 import dev.dispatch.state.StateCodec;
 import dev.dispatch.state.StateCodec.Decoded;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -10,8 +12,8 @@ import java.util.function.Supplier;
  * @param worker the bean, which may need {@link Workers} itself
  */
 record WorkerKind<S>(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
-    Schedule schedule(S state) {
-        return worker.get().schedule(state);
+    Timing timing(S state) {
+        return Objects.requireNonNull(worker.get().schedule(state), "The schedule is null").timing;
     }
 
     /** Writes a state, unless it is too large. */

@@ -2,6 +2,7 @@ package dev.dispatch.roster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tasks.Result;
 import dev.dispatch.roster.Tasks.Results;
 import java.util.List;
@@ -14,14 +15,18 @@ class TaskMergeTests {
 
     private static Roster withAda() {
         Roster roster = Roster.stored(Task.TYPE, 1);
-        roster.tasks().enlist(new UUID(0, 1), Results.of(List.of(Result.ofNew("Ada", new byte[] {1}, NOW))), NOW);
+        roster.tasks()
+                .enlist(
+                        new UUID(0, 1),
+                        Results.of(List.of(Result.ofNew("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
+                        NOW);
         return roster;
     }
 
     @Test
     void orderOfAMergeIsIrrelevantAtEqualVersions() {
         Roster held = withAda();
-        held.tasks().update(new UUID(0, 2), "Ada", NOW, 0, new byte[0], NOW, NOW); // is outdated
+        held.tasks().update(new UUID(0, 2), "Ada", NOW, 0, new byte[0], Deadline.planned(NOW, 1), NOW); // is outdated
 
         assertThat(Roster.merge(held, withAda()).nextBeatAt())
                 .isEqualTo(Roster.merge(withAda(), held).nextBeatAt());

@@ -2,6 +2,7 @@ package dev.dispatch.roster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tasks.Answer;
 import dev.dispatch.roster.Tasks.Exchange;
 import dev.dispatch.roster.Tasks.Result;
@@ -37,9 +38,13 @@ class TasksTests {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
+    private static Deadline due(long at) {
+        return Deadline.planned(at, 1);
+    }
+
     private void enlist(String... names) {
         List<Result> workers = Arrays.stream(names)
-                .map(name -> Result.ofNew(name, state("new"), now))
+                .map(name -> Result.ofNew(name, state("new"), due(now)))
                 .toList();
         assertThat(roster.tasks().enlist(UUID.randomUUID(), Results.of(workers), now))
                 .isEqualTo(names.length);
@@ -73,7 +78,7 @@ class TasksTests {
     }
 
     private static Result success(String name, long token, String state, long next) {
-        return new Result(name, token, state(state), next, "", Tasks.Outcome.COMPLETED, 7);
+        return new Result(name, token, state(state), due(next), "", Tasks.Outcome.COMPLETED, 7);
     }
 
     private Task task(String name) {
@@ -183,18 +188,18 @@ class TasksTests {
         long token = begin(GOTHAM);
         UUID command = UUID.randomUUID();
         Tasks tasks = roster.tasks();
-        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").revision(), state("updated"), now, now))
+        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").revision(), state("updated"), due(now), now))
                 .isEqualTo(Update.BUSY);
         long before = task("Ada").revision();
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
                         .due())
                 .as("the update has a second")
                 .isEmpty();
-        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), now, now))
+        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), due(now), now))
                 .isEqualTo(Update.OUTDATED);
         long version = task("Ada").revision();
         for (int repeated = 0; repeated < 2; repeated++) {
-            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), now, now))
+            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), due(now), now))
                     .isEqualTo(Update.MADE);
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
@@ -204,8 +209,8 @@ class TasksTests {
     @Test
     void updateOfAnotherStateWithTheSameVersionIsOutdated() {
         enlist("Ada");
-        long ofOtherSide = new Task(state("other"), task("Ada").version()).revision();
-        assertThat(roster.tasks().update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), now, now))
+        long ofOtherSide = new Task(state("other"), due(now), task("Ada").version()).revision();
+        assertThat(roster.tasks().update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), due(now), now))
                 .isEqualTo(Update.OUTDATED);
     }
 
@@ -258,7 +263,7 @@ class TasksTests {
 
     private void update(String name, String state) {
         assertThat(roster.tasks()
-                        .update(UUID.randomUUID(), name, 1_000, task(name).revision(), state(state), now, now))
+                        .update(UUID.randomUUID(), name, 1_000, task(name).revision(), state(state), due(now), now))
                 .isEqualTo(Update.MADE);
     }
 
@@ -376,7 +381,7 @@ class TasksTests {
         exchange(
                 GOTHAM,
                 0,
-                List.of(new Result("Ada", begin(GOTHAM), null, now, "Out of order", Tasks.Outcome.FAILED, 7)));
+                List.of(new Result("Ada", begin(GOTHAM), null, due(now), "Out of order", Tasks.Outcome.FAILED, 7)));
         assertThat(task("Ada").isFailing()).isTrue();
         now += 500;
         takeTurn("Ada", 1_000);

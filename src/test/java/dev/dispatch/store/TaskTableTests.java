@@ -64,7 +64,10 @@ class TaskTableTests {
                 failure != null,
                 0,
                 failure,
-                null);
+                null,
+                0,
+                Roster.NEVER,
+                0);
         long next = failure == null ? Roster.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
     }

@@ -145,6 +145,9 @@ final class SimulatedStore {
                 task.paused(),
                 0,
                 task.failure(),
-                null);
+                null,
+                task.schedule(),
+                task.plannedAt(),
+                task.edit());
     }
 }

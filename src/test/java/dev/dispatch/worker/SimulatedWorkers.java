@@ -51,6 +51,11 @@ final class SimulatedWorkers {
      */
     record Origin(
             int stamp, @Nullable Origin parent, @Nullable Long token, long at, long dueAt, long nextCronAt) {
+        /** The stamp of the latest state that an update has made; -1 if none has. */
+        int lastUpdate() {
+            return parent == null ? -1 : token == null ? stamp : parent.lastUpdate();
+        }
+
         boolean follows(Origin other) {
             return stamp == other.stamp || (parent != null && stamp > other.stamp && parent.follows(other));
         }

@@ -278,10 +278,11 @@ final class WorkerInvariants {
         }
         running.add(run);
         String id = turn.id();
+        String payload = turn(worker) + " after update " + origin(worker).lastUpdate();
         require(
                 Invariant.RETRY_KEEPS_ITS_ID,
-                id.equals(idOfTurn.computeIfAbsent(turn(worker), key -> id))
-                        && turn(worker).equals(turnOfId.computeIfAbsent(id, key -> turn(worker))),
+                id.equals(idOfTurn.computeIfAbsent(payload, key -> id))
+                        && payload.equals(turnOfId.computeIfAbsent(id, key -> payload)),
                 () -> describe(worker));
         if (state.role() == Role.KILLER && !wasDivided(run.attempt().since()) && !calledAt.containsKey(turn.name())) {
             require(Invariant.KILLER_IS_PAUSED, ++kills <= 3, () -> describe(worker));

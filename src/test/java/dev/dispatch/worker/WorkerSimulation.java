@@ -324,7 +324,7 @@ public final class WorkerSimulation {
             Task.Attempt present = worker == null ? null : task(worker).attempt();
             long token = present == null ? result.token() : present.token();
             results.add(new Result(
-                    result.name(), token, result.state(), result.nextTurnAt(), result.failure(), result.outcome(), 0));
+                    result.name(), token, result.state(), result.next(), result.failure(), result.outcome(), 0));
         });
         return new Exchange(
                 exchange.here(),

@@ -82,6 +82,7 @@ public final class ProtocolTypes {
                         (out, exchange) -> out.writeCompact("command", exchange.command())),
                 recordType("dispatch.enlist-tasks", TaskCommand.EnlistTasks.class),
                 recordType("dispatch.update-task", TaskCommand.UpdateTask.class),
+                recordType("dispatch.reschedule-tasks", TaskCommand.RescheduleTasks.class),
                 recordType("dispatch.count-tasks", TaskCommand.CountTasks.class),
                 recordType("dispatch.task-count", Tasks.Count.class),
                 recordType("dispatch.task-request", Tasks.Request.class),

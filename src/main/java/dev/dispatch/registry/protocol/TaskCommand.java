@@ -6,6 +6,7 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.cluster.member.MemberConfig;
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.WorkerSelection;
 import java.util.Map.Entry;
@@ -32,13 +33,36 @@ public interface TaskCommand<R> extends RosterCommand<R> {
     /** Replaces the state of a worker; see {@link Tasks#update}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     record UpdateTask(
-            UUID command, String name, long enlistedAt, long revision, byte[] state, long nextTurnAt, long now)
+            UUID command,
+            String name,
+            long enlistedAt,
+            long revision,
+            byte[] state,
+            long nextTurnAt,
+            long schedule,
+            long plannedAt,
+            long now)
             implements TaskCommand<Integer> {
         /** Answers the place of the {@link Tasks.Update}. */
         @Override
         public Integer run(Tasks tasks) {
-            return tasks.update(command, name, enlistedAt, revision, state, nextTurnAt, now)
+            return tasks.update(
+                            command,
+                            name,
+                            enlistedAt,
+                            revision,
+                            state,
+                            new Deadline(nextTurnAt, schedule, plannedAt),
+                            now)
                     .ordinal();
+        }
+    }
+
+    /** See {@link Tasks#reschedule}. */
+    record RescheduleTasks(Tasks.Results deadlines) implements TaskCommand<Integer> {
+        @Override
+        public Integer run(Tasks tasks) {
+            return tasks.reschedule(deadlines);
         }
     }
 

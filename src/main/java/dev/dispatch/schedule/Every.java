@@ -1,0 +1,75 @@
+package dev.dispatch.schedule;
+
+import dev.dispatch.roster.Roster;
+import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Task.Deadline;
+import java.time.Duration;
+
+/** A turn at once, and then one in each interval. */
+public final class Every extends Timing {
+    private static final long ENDLESS = FOREVER.toMillis();
+    private static final long MIN_STEP_MILLIS = 250;
+    private static final long MAX_STEP_MILLIS = 500;
+
+    private final long interval;
+
+    private Every(long interval) {
+        super(4, interval);
+        this.interval = interval;
+    }
+
+    public static Timing of(Duration interval) {
+        if (interval.compareTo(Duration.ofMillis(1)) < 0) {
+            throw new IllegalArgumentException("The interval must be at least 1 ms, not " + interval);
+        }
+        return new Every(interval.compareTo(FOREVER) < 0 ? interval.toMillis() : ENDLESS);
+    }
+
+    @Override
+    long first(long now, double place) {
+        return interval == ENDLESS ? now : Math.max(now, roundDown(now + (long) (interval * place)));
+    }
+
+    @Override
+    long next(long dueAt, long now) {
+        return skipMissed(following(dueAt), now);
+    }
+
+    /** An extra turn leaves the rhythm as it is. */
+    @Override
+    public Deadline afterTurn(Deadline taken, long now) {
+        boolean isExtra =
+                taken.schedule() == fingerprint && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
+        return isExtra
+                ? Deadline.planned(skipMissed(taken.plannedAt(), now), fingerprint)
+                : super.afterTurn(taken, now);
+    }
+
+    @Override
+    long updated(long dueAt, long last, long now) {
+        return last == Task.NO_TURN ? now : Math.max(now, following(last));
+    }
+
+    /** Spreads the workers that would be overdue, or have had no turn, over the interval. */
+    @Override
+    long deployed(long dueAt, long last, long now, double place) {
+        if (last != Task.NO_TURN && following(last) > now) {
+            return following(last);
+        }
+        return dueAt - now <= interval ? dueAt : first(now, place);
+    }
+
+    private long following(long dueAt) {
+        return interval == ENDLESS ? Roster.NEVER : roundDown(dueAt + interval);
+    }
+
+    private long skipMissed(long dueAt, long now) {
+        return dueAt > now ? dueAt : dueAt + ((now - dueAt) / interval + 1) * interval;
+    }
+
+    /** Workers with the same interval share deadlines, so that more turns begin at once, which is cheaper. */
+    private long roundDown(long millis) {
+        long step = Math.min(interval, Math.max(MIN_STEP_MILLIS, Math.min(MAX_STEP_MILLIS, interval / 8)));
+        return millis - Math.floorMod(millis, interval) % step;
+    }
+}
