@@ -23,6 +23,8 @@ import org.springframework.stereotype.Component;
 /**
  * Drains and resumes this center on request. A drained center is a lite member: it holds no data, and reaches that of the others. It does not
  * resume when it loses the others: a machine that is cut off for maintenance would then run all stored workers a second time.
+ *
+ * <p>The center of an application that is still starting is a lite member, too, for as long as the others can do without it.
  */
 @Component
 public class Drain implements DisposableBean {
@@ -41,6 +43,7 @@ public class Drain implements DisposableBean {
     private @Nullable Future<?> steps;
     private volatile BooleanSupplier isIdle = () -> true;
     private volatile boolean requested;
+    private volatile boolean isDeferred;
 
     Drain(
             HazelcastInstance hazelcast,
@@ -63,11 +66,45 @@ public class Drain implements DisposableBean {
         this.isIdle = isIdle;
     }
 
+    /** Before the start: leaves the workers to the other centers until {@link #takeWorkers}, unless they need this one. */
+    public void defer() {
+        isDeferred = true;
+    }
+
+    public void takeWorkers() {
+        isDeferred = false;
+        thread.execute(this::step);
+    }
+
+    /** Makes this center a data member, now or after it was deferred. */
+    void join() {
+        if (isDeferred && centers.areEnough()) {
+            centers.self().become(State.JOINING);
+            beginSteps();
+        } else {
+            MemberPromotion.promote(hazelcast);
+        }
+    }
+
     @EventListener
     synchronized void on(CenterEvent.DrainRequested request) {
         requested = request.drain();
+        if (!request.drain()) {
+            isDeferred = false;
+        }
+        beginSteps();
+    }
+
+    private synchronized void beginSteps() {
         if (steps == null) {
             steps = thread.scheduleWithFixedDelay(this::step, STEP);
+        }
+    }
+
+    private synchronized void endSteps(LocalCenter self) {
+        if (steps != null && self.state() == State.ACTIVE && !requested) {
+            steps.cancel(false);
+            steps = null;
         }
     }
 
@@ -76,6 +113,10 @@ public class Drain implements DisposableBean {
         LocalCenter self = centers.self();
         if (!hazelcast.getLifecycleService().isRunning() || self.state() == State.LEAVING) {
             return;
+        }
+        if (self.state() == State.JOINING && !(isDeferred && centers.areEnough())) {
+            promote(self);
+            self.become(State.ACTIVE);
         }
         if (requested && self.state() != State.DRAINING && holdsData()) {
             log.info("{} is draining; its workers move to the other centers", self.city());
@@ -87,6 +128,7 @@ public class Drain implements DisposableBean {
         if (self.state() == State.DRAINED && !requested) {
             resume(self);
         }
+        endSteps(self);
     }
 
     /** Goes on if the request is withdrawn: Hazelcast cannot cancel a demotion. */
@@ -103,7 +145,7 @@ public class Drain implements DisposableBean {
         }
     }
 
-    private void resume(LocalCenter self) {
+    private void promote(LocalCenter self) {
         MemberPromotion.promote(hazelcast);
         centers.release(self.id());
         try {
@@ -111,6 +153,10 @@ public class Drain implements DisposableBean {
         } catch (StartRefusedException e) {
             events.publishEvent(e);
         }
+    }
+
+    private void resume(LocalCenter self) {
+        promote(self);
         log.info("{} takes workers again", self.city());
         self.become(State.ACTIVE);
         events.publishEvent(new CenterEvent.CenterResumed(self.city()));

@@ -8,7 +8,6 @@ import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.cluster.member.CompactType;
 import dev.dispatch.cluster.member.LifecyclePhase;
 import dev.dispatch.cluster.member.MemberConfig;
-import dev.dispatch.cluster.member.MemberPromotion;
 import dev.dispatch.cluster.member.ProcessShutdown;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.ListenAddress;
@@ -90,7 +89,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         ProcessShutdown.requireNone();
         CompactType.announce(hazelcast);
         // only now: until the patrol has started, turns of superheroes here would be late
-        MemberPromotion.promote(hazelcast);
+        drain.join();
         running = true;
         LocalCenter self = centers.self();
         hazelcast.getCluster().addMembershipListener(this);

@@ -1,6 +1,6 @@
 package dev.dispatch.registry;
 
-/** A batch does not fit into the memory of the cluster. Nothing was enlisted; the message says how many heroes would fit. */
+/** Workers do not fit into the memory of the cluster. Nothing was changed; the message says how much would fit. */
 public class InsufficientMemoryException extends RegistryUnavailableException {
     InsufficientMemoryException(String message) {
         super(message, null);

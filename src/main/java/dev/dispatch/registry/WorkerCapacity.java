@@ -29,18 +29,27 @@ class WorkerCapacity {
         this.backups = properties.cluster().backups();
     }
 
-    /** A local read. */
+    /** How many heroes fit. A local read. */
     long workers() {
+        return bytes() / BYTES_PER_COPY;
+    }
+
+    /** The memory for one copy of all workers. A local read. */
+    long bytes() {
         LongSummaryStatistics heaps = centers.all().stream()
                 .filter(center -> center.state() == Center.State.ACTIVE)
                 .mapToLong(Center::maxHeap)
                 .filter(heap -> heap > 0)
                 .summaryStatistics();
-        return heaps.getCount() == 0 ? Long.MAX_VALUE : estimate(heaps.getMin(), heaps.getCount(), backups);
+        return heaps.getCount() == 0 ? Long.MAX_VALUE : bytes(heaps.getMin(), heaps.getCount(), backups);
     }
 
     static long estimate(long smallestHeap, long centers, int backups) {
-        double copiesPerCenter = Math.max(0, (double) smallestHeap * USABLE - (double) RESERVED) / BYTES_PER_COPY;
-        return (long) (copiesPerCenter * (double) centers / (double) Math.min(centers, 1 + backups));
+        return bytes(smallestHeap, centers, backups) / BYTES_PER_COPY;
+    }
+
+    private static long bytes(long smallestHeap, long centers, int backups) {
+        double perCenter = Math.max(0, (double) smallestHeap * USABLE - (double) RESERVED);
+        return (long) (perCenter * (double) centers / (double) Math.min(centers, 1 + backups));
     }
 }

@@ -160,6 +160,11 @@ public record Task(
         return new Deadline(turnDueAt(dueAt), schedule, plannedAt);
     }
 
+    /** Since when an attempt with this deadline is late: not before the worker was enlisted, updated or resumed. */
+    public long dueSince(long dueAt) {
+        return Math.max(dueAt, version);
+    }
+
     /** With null, forgets an attempt that has not begun. */
     Task running(@Nullable Attempt next) {
         return with(version, tookMillis, heldUntil, paused, losses, failure, next);

@@ -35,6 +35,11 @@ public final class Tasks {
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
+    /** The heap for one copy of a worker without its name and state, and for a tombstone or the answer to a command. */
+    private static final int WORKER_BYTES = 200;
+
+    private static final int ENTRY_BYTES = 150;
+
     private final Roster roster;
     private final WorkerColumns workers;
 
@@ -93,7 +98,7 @@ public final class Tasks {
     }
 
     /**
-     * What came of an attempt, or how a new worker begins.
+     * What came of an attempt, how a new worker begins, or its new deadline.
      *
      * @param state the next state; null unless the attempt was completed
      * @param next when the next turn or attempt is due
@@ -111,6 +116,11 @@ public final class Tasks {
             int tookMillis) {
         public static Result ofNew(String name, byte[] state, Deadline first) {
             return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0);
+        }
+
+        /** For {@link #reschedule}. */
+        public static Result ofDeadline(String name, long revision, Deadline next) {
+            return new Result(name, revision, new byte[0], next, "", Outcome.COMPLETED, 0);
         }
 
         public boolean isFailure() {
@@ -184,21 +194,24 @@ public final class Tasks {
      * @param due the workers whose turns the process must run now, with their {@link Task#attempt}
      * @param revoked the running attempts whose results will be refused
      * @param nextTurnAt when the next turn is due that no process has yet
+     * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
      * @param hasSuspect whether the turn of a suspect is due that no process has yet
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Answer(List<WorkerSnapshot> due, long[] revoked, long nextTurnAt, boolean hasSuspect) {
+    public record Answer(
+            List<WorkerSnapshot> due, long[] revoked, long nextTurnAt, long waitingSince, boolean hasSuspect) {
         public Answer(long[] revoked) {
-            this(List.of(), revoked, Roster.NEVER, false);
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false);
         }
     }
 
-    /** A number of workers, and how many of them are failing and paused. */
-    public record Count(long workers, long failing, long paused) {
-        public static final Count NONE = new Count(0, 0, 0);
+    /** A number of workers, how many of them are failing and paused, and the heap for one copy of their rosters. */
+    public record Count(long workers, long failing, long paused, long bytes) {
+        public static final Count NONE = new Count(0, 0, 0, 0);
 
         public Count plus(Count other) {
-            return new Count(workers + other.workers, failing + other.failing, paused + other.paused);
+            return new Count(
+                    workers + other.workers, failing + other.failing, paused + other.paused, bytes + other.bytes);
         }
     }
 
@@ -268,14 +281,25 @@ public final class Tasks {
         });
     }
 
+    /** Estimates the heap for one copy of a worker. */
+    public static long bytes(String name, byte[] state) {
+        return (long) WORKER_BYTES + name.length() + state.length;
+    }
+
     public Count count() {
         long failing = 0;
         long paused = 0;
+        long bytes = (long) ENTRY_BYTES * (roster.terminated.entries.size() + roster.processed.entries.size());
         for (int slot = 0; slot < workers.size(); slot++) {
-            failing += workers.tasks[slot].isFailing() ? 1 : 0;
-            paused += workers.tasks[slot].paused() ? 1 : 0;
+            Task task = workers.tasks[slot];
+            failing += task.isFailing() ? 1 : 0;
+            paused += task.paused() ? 1 : 0;
+            bytes += bytes(workers.name[slot], task.state());
+            bytes += task.failure() == null
+                    ? 0
+                    : ENTRY_BYTES + task.failure().message().length();
         }
-        return new Count(workers.size(), failing, paused);
+        return new Count(workers.size(), failing, paused, bytes);
     }
 
     /** What came of a change of a worker. Unless it is made, the next attempt waits for a second, so that a retry can come first. */
@@ -407,6 +431,7 @@ public final class Tasks {
         int[] ready = new int[workers.size()];
         int count = 0;
         long next = Roster.NEVER;
+        long waitingSince = Roster.NEVER;
         int suspects = 0;
         for (int slot = 0; slot < ready.length; slot++) {
             long begin = workers.nextTurnAt[slot];
@@ -420,6 +445,7 @@ public final class Tasks {
                     || (!orphans.isEmpty() && orphans.containsKey(workers.name[slot]))
                     || (workers.tasks[slot].isSuspect() && (++suspects > 1 || !request.takesSuspect()))) {
                 next = Math.min(next, now + RECHECK_MILLIS);
+                waitingSince = Math.min(waitingSince, workers.tasks[slot].dueSince(begin));
             } else {
                 ready[count++] = slot;
             }
@@ -432,6 +458,9 @@ public final class Tasks {
                     .mapToInt(Integer::intValue)
                     .toArray();
             next = workers.nextTurnAt[ready[limit]];
+            for (int place = limit; place < count; place++) {
+                waitingSince = Math.min(waitingSince, workers.tasks[ready[place]].dueSince(dueAt(ready[place])));
+            }
             count = limit;
         }
         List<WorkerSnapshot> due = new ArrayList<>(count);
@@ -441,7 +470,7 @@ public final class Tasks {
                     new Attempt(exchange.firstToken() + place, exchange.process(), workers.nextTurnAt[slot], now));
             due.add(workers.saved(slot));
         }
-        return new Answer(due, revoked(running), next, suspects > 0);
+        return new Answer(due, revoked(running), next, waitingSince, suspects > 0);
     }
 
     /** Attempts of lost processes stay, as {@link #settle} counts them. */

@@ -38,8 +38,7 @@ public final class Every extends Timing {
     /** An extra turn leaves the rhythm as it is. */
     @Override
     public Deadline afterTurn(Deadline taken, long now) {
-        boolean isExtra =
-                taken.schedule() == fingerprint && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
+        boolean isExtra = hasGiven(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
         return isExtra
                 ? Deadline.planned(skipMissed(taken.plannedAt(), now), fingerprint)
                 : super.afterTurn(taken, now);

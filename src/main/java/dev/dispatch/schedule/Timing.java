@@ -40,6 +40,11 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         return Long.numberOfTrailingZeros(deadline.schedule() ^ fingerprint) >= TYPE_BITS;
     }
 
+    /** Whether this schedule applies to a worker with that deadline. */
+    public final boolean hasGiven(Deadline deadline) {
+        return deadline.schedule() == fingerprint;
+    }
+
     public final Deadline afterEnlistment(long now, double place) {
         return Deadline.planned(first(now, place), fingerprint);
     }
@@ -58,7 +63,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
 
     /** Keeps the deadline if the schedule is the same. Also keeps a turn that is due because a caller or a turn has asked for it. */
     public Deadline afterUpdate(Deadline before, long last, long now) {
-        if (before.schedule() == fingerprint) {
+        if (hasGiven(before)) {
             return before;
         }
         long planned = updated(before.at(), last, now);
@@ -71,7 +76,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      * the schedule applies after that turn.
      */
     public Deadline afterDeploy(Deadline before, long last, long now, double place) {
-        if (before.schedule() == fingerprint) {
+        if (hasGiven(before)) {
             return before;
         }
         long dueAt = before.at();

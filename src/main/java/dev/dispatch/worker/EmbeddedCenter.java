@@ -16,6 +16,7 @@ import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import dev.dispatch.settings.DispatchProperties;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -27,6 +28,9 @@ import org.springframework.context.annotation.ComponentScan;
 @EnableConfigurationProperties(DispatchProperties.class)
 @ComponentScan("dev.dispatch.cluster")
 class EmbeddedCenter {
+    /** Incremented by a version whose instances cannot share a cluster with older ones. */
+    private static final int PROTOCOL = 4;
+
     private static final Logger log = LoggerFactory.getLogger(EmbeddedCenter.class);
 
     @Bean
@@ -37,6 +41,7 @@ class EmbeddedCenter {
                     .setBackupCount(properties.cluster().backups())
                     .setStatisticsEnabled(false)
                     .setMergePolicyConfig(new MergePolicyConfig(RegistryMergePolicy.class.getName(), 1)));
+            config.getMemberAttributeConfig().setAttribute(MemberConfig.PROTOCOL_VERSION, "" + PROTOCOL);
             CompactType.register(config, ProtocolTypes.ofTasks());
         };
     }
@@ -45,8 +50,7 @@ class EmbeddedCenter {
     @Bean
     SmartInitializingSingleton kindCheck(HazelcastInstance hazelcast) {
         Cluster cluster = hazelcast.getCluster();
-        Consumer<Member> check = other -> kinds(cluster.getLocalMember()).stream()
-                .filter(kind -> !kinds(other).contains(kind))
+        Consumer<Member> check = other -> missingKinds(cluster, other)
                 .forEach(kind -> log.warn(
                         "The instance at {} has no Worker bean {}; its share of these workers waits until it stops",
                         other.getAddress(),
@@ -60,6 +64,12 @@ class EmbeddedCenter {
             });
             cluster.getMembers().forEach(check);
         };
+    }
+
+    /** The kinds of this instance that another one lacks. */
+    static Stream<String> missingKinds(Cluster cluster, Member other) {
+        return kinds(cluster.getLocalMember()).stream()
+                .filter(kind -> !kinds(other).contains(kind));
     }
 
     private static List<String> kinds(Member member) {

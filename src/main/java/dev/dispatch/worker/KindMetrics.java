@@ -2,6 +2,7 @@ package dev.dispatch.worker;
 
 import dev.dispatch.roster.Tasks;
 import io.micrometer.core.instrument.Clock;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -9,6 +10,7 @@ import io.micrometer.core.instrument.distribution.TimeWindowMax;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,7 @@ final class KindMetrics {
     private final WorkerSettings settings;
     private final Timer completed;
     private final Timer failed;
+    private final Counter timeouts;
 
     /** Of the last two minutes, in three windows that rotate. */
     private final TimeWindowMax lateMillis =
@@ -45,6 +48,10 @@ final class KindMetrics {
         this.settings = kind.settings();
         this.completed = turns("completed");
         this.failed = turns("failed");
+        this.timeouts = Counter.builder("dispatch.workers.timeouts")
+                .description("Attempts that have ended here after their timeout, with any outcome")
+                .tag("kind", this.kind)
+                .register(registry);
         gauge("alive", "Workers that live here", () -> workers.get().workers());
         gauge(
                 "failing",
@@ -75,37 +82,50 @@ final class KindMetrics {
     void count(RunningTurn<?> turn, long now) {
         Tasks.Result result = turn.result();
         (result.isFailure() ? failed : completed).record(turn.nanos(), TimeUnit.NANOSECONDS);
-        latestMillis = Math.max(latestMillis, turn.lateness());
+        latestMillis = Math.max(latestMillis, turn.lateness(now));
+        boolean isTimedOut =
+                TimeUnit.NANOSECONDS.toMillis(turn.nanos()) > settings.timeout().toMillis();
+        if (isTimedOut) {
+            timeouts.increment();
+        }
         if (result.isFailure()) {
-            logFailure(turn.name(), result.failure(), now);
+            logTrouble(turn.name(), "failed: " + result.failure(), now);
+        } else if (isTimedOut) {
+            logTrouble(
+                    turn.name(),
+                    "took %d ms, longer than dispatch.workers.%s.timeout; it ended normally, so its result counts"
+                            .formatted(result.tookMillis(), kind),
+                    now);
         }
     }
 
-    private void logFailure(String name, String reason, long now) {
+    private void logTrouble(String name, String trouble, long now) {
         if (Math.abs(now - failuresSince) > WARN_MILLIS) {
             failuresSince = now;
             failures = 0;
         }
         failures++;
         if (failures <= LOGGED_FAILURES) {
-            log.warn("A turn of {} ({}) failed: {}", name, kind, reason);
+            log.warn("A turn of {} ({}) {}", name, kind, trouble);
         } else if (failures == LOGGED_FAILURES + 1) {
-            log.warn("More turns of {} fail; the next ones are logged in a minute", kind);
+            log.warn("More turns of {} fail or time out; the next ones are logged in a minute", kind);
         }
     }
 
-    /** Expected once a second; {@code waitMillis} is how long the oldest due turn has waited for a thread. */
-    void report(int busyThreads, long waitMillis, long now) {
+    /**
+     * Expected once a second.
+     *
+     * @param waitMillis how long the oldest due turn has been unable to begin
+     * @param obstacle the probable reason if turns are late; null if none is known
+     */
+    void report(int busyThreads, long waitMillis, @Nullable String obstacle, long now) {
         running = busyThreads;
         long late = Math.max(latestMillis, waitMillis);
         latestMillis = 0;
         lateMillis.record((double) late);
-        if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && (waitMillis > 0 || settings.awaitStore())) {
+        if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && obstacle != null) {
             warnedAt = now;
-            String reason = waitMillis > 0
-                    ? "%d run at once; dispatch.workers.%s.limit can allow more".formatted(settings.limit(), kind)
-                    : "each waits for the store, as dispatch.workers.%s.await-store says".formatted(kind);
-            log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, reason);
+            log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, obstacle);
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.registry.InsufficientMemoryException;
 import dev.dispatch.registry.LocatedWorker;
 import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.registry.protocol.RosterCommand;
@@ -11,8 +12,6 @@ import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tasks;
 import dev.dispatch.roster.WorkerLookup;
 import dev.dispatch.roster.WorkerName;
-import dev.dispatch.roster.WorkerOrder;
-import dev.dispatch.roster.WorkerQuery;
 import dev.dispatch.roster.WorkerSelection;
 import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.state.StateCodec.Decoded;
@@ -30,23 +29,32 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The workers of one kind. */
 class KindWorkers<S> implements Workers<S> {
-    /** Workers that are enlisted together; more would delay due turns. */
-    private static final int CHUNK_SIZE = 20_000;
+    /** The heap of the workers that are enlisted together, some 20,000 small ones; more would delay due turns. */
+    private static final int CHUNK_BYTES = 5_000_000;
 
-    private static final int PAGE_SIZE = 1_000;
+    private static final int LOGGED_UNREADABLE = 10;
 
     /** An update waits for so much longer than a turn may take. */
     private static final Duration UPDATE_PATIENCE = Duration.ofSeconds(5);
 
     private static final long MAX_UPDATE_PAUSE_MILLIS = 200;
+
+    private static final Logger log = LoggerFactory.getLogger(KindWorkers.class);
 
     private final WorkerKind<S> kind;
     private final RosterAccess rosters;
@@ -63,32 +71,90 @@ class KindWorkers<S> implements Workers<S> {
         return enlist(Collections.singletonMap(name, state)) > 0;
     }
 
+    /** Checks all workers before it enlists any. Of a large batch, it keeps only one chunk encoded, and encodes the others twice. */
     @Override
     public long enlist(Map<String, S> states) {
         long now = clock.millis();
-        long enlisted = 0;
-        int place = 0;
-        Map<Integer, List<Tasks.Result>> chunk = new HashMap<>();
-        for (Map.Entry<String, S> entry : states.entrySet()) {
-            String name = new WorkerName(entry.getKey()).value();
-            S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + name + " is null");
-            Deadline dueAt = kind.timing(state).afterEnlistment(now, (double) place / states.size());
-            byte[] json = kind.write(state);
-            if (place == 0) {
-                var unused = kind.codec().read(json); // else each turn would fail
+        List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
+        IntFunction<Tasks.Result> encode = place -> newcomer(entries.get(place), now, (double) place / entries.size());
+        List<Tasks.Result> first = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        long bytes = 0;
+        for (int place = 0; place < entries.size(); place++) {
+            Tasks.Result worker = encode.apply(place);
+            names.add(worker.name());
+            bytes += bytes(worker);
+            if (bytes <= CHUNK_BYTES) {
+                first.add(worker);
             }
-            chunk.computeIfAbsent(rosters.key(name), key -> new ArrayList<>())
-                    .add(Tasks.Result.ofNew(name, json, dueAt));
-            place++;
-            if (place % CHUNK_SIZE == 0 || place == states.size()) {
-                Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
-                chunk.forEach((key, tasks) -> commands.put(
-                        key, new TaskCommand.EnlistTasks(UUID.randomUUID(), Tasks.Results.of(tasks), clock.millis())));
-                enlisted += sum(commands);
+        }
+        reserve(names, bytes);
+
+        long enlisted = 0;
+        List<Tasks.Result> chunk = new ArrayList<>();
+        long chunkBytes = 0;
+        for (int place = 0; place < entries.size(); place++) {
+            Tasks.Result worker = place < first.size() ? first.get(place) : encode.apply(place);
+            chunk.add(worker);
+            chunkBytes += bytes(worker);
+            if (chunkBytes >= CHUNK_BYTES || place == entries.size() - 1) {
+                enlisted += enlist(chunk);
                 chunk.clear();
+                chunkBytes = 0;
             }
         }
         return enlisted;
+    }
+
+    private Tasks.Result newcomer(Map.Entry<String, S> entry, long now, double place) {
+        String given = Objects.requireNonNull(entry.getKey(), "The name of a worker is null");
+        S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + given + " is null");
+        String name = naming(given, () -> new WorkerName(given).value());
+        return Tasks.Result.ofNew(
+                name, naming(name, () -> kind.write(state)), kind.timing(state).afterEnlistment(now, place));
+    }
+
+    /** Adds the name of the worker to the message of a failed check. */
+    private <T> T naming(String name, Supplier<T> check) {
+        try {
+            return check.get();
+        } catch (IllegalArgumentException e) {
+            String shown =
+                    name.length() > WorkerName.MAX_LENGTH ? name.substring(0, WorkerName.MAX_LENGTH) + "…" : name;
+            throw new IllegalArgumentException(
+                    "'%s' (%s): %s"
+                            .formatted(shown.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?"), kind.name(), e.getMessage()),
+                    e);
+        }
+    }
+
+    private static long bytes(Tasks.Result worker) {
+        return Tasks.bytes(worker.name(), Objects.requireNonNull(worker.state()));
+    }
+
+    /** Names that are taken need no memory: an application may enlist all its workers at each start. */
+    private void reserve(List<String> names, long bytes) {
+        try {
+            rosters.reserve(bytes);
+        } catch (InsufficientMemoryException e) {
+            long free = names.size();
+            for (var roster :
+                    names.stream().collect(Collectors.groupingBy(rosters::key)).entrySet()) {
+                var taken = query(
+                        roster.getKey(), new RosterQuery.CountSelection(WorkerSelection.named(roster.getValue())));
+                free -= taken == null ? 0 : taken.workers();
+            }
+            rosters.reserve(bytes / names.size() * free);
+        }
+    }
+
+    private int enlist(List<Tasks.Result> workers) {
+        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        workers.stream()
+                .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
+                .forEach((key, tasks) -> commands.put(
+                        key, new TaskCommand.EnlistTasks(UUID.randomUUID(), Tasks.Results.of(tasks), clock.millis())));
+        return sum(commands);
     }
 
     @Override
@@ -122,7 +188,7 @@ class KindWorkers<S> implements Workers<S> {
         Task task = (Task) worker.state();
         return new Status<>(
                 worker.name(),
-                kind.codec().read(task.state()).state(),
+                kind.read(worker).state(),
                 located.center(),
                 worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 task.paused(),
@@ -133,60 +199,99 @@ class KindWorkers<S> implements Workers<S> {
 
     @Override
     public Stream<Status<S>> stream() {
+        AtomicLong unreadable = new AtomicLong();
         return rosters.keys().stream()
-                .flatMap(this::stream)
+                .flatMap(rosters::pages)
+                .flatMap(List::stream)
                 .map(rosters::locate)
-                .map(this::status);
+                .flatMap(worker -> {
+                    try {
+                        return Stream.of(status(worker));
+                    } catch (UnreadableStateException e) {
+                        logSkipped(e, unreadable.incrementAndGet());
+                        return Stream.empty();
+                    }
+                });
     }
 
-    private Stream<WorkerSnapshot> stream(int key) {
-        WorkerQuery all = new WorkerQuery("", WorkerOrder.NAME, false, null);
-        return Stream.iterate(
-                        page(key, all),
-                        page -> !page.isEmpty(),
-                        page -> page.size() < PAGE_SIZE
-                                ? List.of()
-                                : page(key, all.startingAfter(page.get(page.size() - 1))))
-                .flatMap(List::stream);
-    }
-
-    private List<WorkerSnapshot> page(int key, WorkerQuery query) {
-        Roster.Slice page = query(key, new RosterQuery.SelectWorkers(query, PAGE_SIZE));
-        return page == null ? List.of() : page.workers();
+    private void logSkipped(UnreadableStateException failure, long count) {
+        if (count <= LOGGED_UNREADABLE) {
+            log.warn("A stream skips {}; Workers.put replaces the state", failure.getMessage());
+        } else if (count == LOGGED_UNREADABLE + 1) {
+            log.warn("A stream skips more workers of {} whose states cannot be read; they are not logged", kind.name());
+        }
     }
 
     @Override
     public S update(String name, UnaryOperator<S> change) {
+        AtomicReference<S> after = new AtomicReference<>();
+        betweenTurns(name, worker -> {
+            if (worker == null) {
+                throw new NoSuchElementException("There is no worker '%s' in %s".formatted(name, kind.name()));
+            }
+            Decoded<S> before = kind.read(worker);
+            Deadline deadline = deadline(worker, before::state); // first, as a change may modify a mutable state
+            S state = Objects.requireNonNull(
+                    change.apply(before.state()), "The update returned null instead of the new state");
+            after.set(state);
+            return replace(worker, deadline, state, naming(name, () -> kind.write(state, before)));
+        });
+        return Objects.requireNonNull(after.get());
+    }
+
+    @Override
+    public void put(String name, S state) {
+        Objects.requireNonNull(state, () -> "The state of " + name + " is null");
+        byte[] json = naming(name, () -> kind.write(state));
+        betweenTurns(name, worker -> {
+            if (worker == null) {
+                return enlist(name, state) ? Tasks.Update.MADE : Tasks.Update.OUTDATED;
+            }
+            Deadline deadline = ((Task) worker.state()).deadline(worker.nextTurnAt());
+            try {
+                deadline = deadline(worker, () -> kind.read(worker).state());
+            } catch (UnreadableStateException e) {
+                log.debug("Replacing a state whose schedule is unknown", e);
+            }
+            return replace(worker, deadline, state, json);
+        });
+    }
+
+    /** The deadline of a worker. If an earlier version has stored it without its schedule, the state tells that schedule. */
+    private Deadline deadline(WorkerSnapshot worker, Supplier<S> state) {
+        Task task = (Task) worker.state();
+        Deadline deadline = task.deadline(worker.nextTurnAt());
+        return deadline.schedule() != Deadline.UNKNOWN
+                ? deadline
+                : kind.timing(state.get()).afterDeploy(deadline, task.lastDueAt(), clock.millis(), 0);
+    }
+
+    private Tasks.Update replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+        Task task = (Task) worker.state();
+        rosters.reserve(Math.max(0, json.length - task.state().length));
+        long now = clock.millis();
+        Deadline next = kind.timing(state).afterUpdate(before, task.lastDueAt(), now);
+        TaskCommand.UpdateTask update = new TaskCommand.UpdateTask(
+                UUID.randomUUID(),
+                worker.name(),
+                worker.enlistedAt(),
+                task.revision(),
+                json,
+                next.at(),
+                next.schedule(),
+                next.plannedAt(),
+                now);
+        return Tasks.Update.values()[execute(named(worker.name()), update)];
+    }
+
+    /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
+    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, Tasks.Update> change) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_UPDATE_PAUSE_MILLIS)) {
             LocatedWorker located = locate(name);
-            if (located == null) {
-                throw new NoSuchElementException("There is no worker '%s' in %s".formatted(name, kind.name()));
-            }
-            WorkerSnapshot worker = located.worker();
-            Task task = (Task) worker.state();
-            Decoded<S> before = kind.codec().read(task.state());
-            S after = Objects.requireNonNull(
-                    change.apply(before.state()), "The update returned null instead of the new state");
-            long now = clock.millis();
-            Deadline known = task.deadline(worker.nextTurnAt());
-            if (known.schedule() == Deadline.UNKNOWN) {
-                known = kind.timing(before.state()).afterDeploy(known, task.lastDueAt(), now, 0);
-            }
-            Deadline next = kind.timing(after).afterUpdate(known, task.lastDueAt(), now);
-            TaskCommand.UpdateTask update = new TaskCommand.UpdateTask(
-                    UUID.randomUUID(),
-                    worker.name(),
-                    worker.enlistedAt(),
-                    task.revision(),
-                    kind.write(after, before),
-                    next.at(),
-                    next.schedule(),
-                    next.plannedAt(),
-                    now);
-            Tasks.Update result = Tasks.Update.values()[execute(named(name), update)];
+            Tasks.Update result = change.apply(located == null ? null : located.worker());
             if (result == Tasks.Update.MADE) {
-                return after;
+                return;
             }
             if (result == Tasks.Update.BUSY && RunningTurn.isInTurn()) {
                 throw new IllegalStateException(

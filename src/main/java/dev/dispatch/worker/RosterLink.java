@@ -42,6 +42,12 @@ final class RosterLink {
     /** The roster may have attempts that no longer run, or not know where it lives. */
     private boolean isUnsettled = true;
 
+    /** As the last answer said. */
+    private long waitingSince = Roster.NEVER;
+
+    /** Since when a turn is known to be due, without an answer since. */
+    private long unansweredSince = Roster.NEVER;
+
     RosterLink(int key) {
         this.key = key;
     }
@@ -64,6 +70,16 @@ final class RosterLink {
     long untilNext(long now) {
         long untilDue = nextTurnAt > now ? nextTurnAt - now : Roster.NEVER;
         return exchange != null ? Roster.NEVER : results.isEmpty() ? untilDue : Math.min(untilDue, untilDelivery(now));
+    }
+
+    /** How long the oldest due turn has been unable to begin, for any reason. Expected once a second. */
+    long waitMillis(long now) {
+        unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : Roster.NEVER;
+        long inRoster = isOwn ? now - Math.min(now, Math.min(waitingSince, unansweredSince)) : 0;
+        return running()
+                .filter(turn -> !turn.hasBegun())
+                .mapToLong(turn -> turn.lateness(now))
+                .reduce(inRoster, Math::max);
     }
 
     boolean isSettled() {
@@ -152,6 +168,8 @@ final class RosterLink {
     void accept(Tasks.Answer answer, List<? extends RunningTurn<?>> turns) {
         exchange = null;
         nextTurnAt = answer.nextTurnAt();
+        waitingSince = answer.waitingSince();
+        unansweredSince = Roster.NEVER;
         exists |= nextTurnAt != Roster.NEVER;
         hasSuspect = answer.hasSuspect();
         isUnsettled |= turns.size() < answer.due().size();

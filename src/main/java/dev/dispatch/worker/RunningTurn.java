@@ -58,9 +58,13 @@ final class RunningTurn<S> implements Turn {
         return CURRENT.get() != null;
     }
 
-    /** How late the attempt began, in milliseconds: since its deadline, or since the worker was enlisted, updated or resumed. */
-    long lateness() {
-        return beganAt - Math.max(attempt.dueAt(), task.version());
+    /** How late the attempt began, or is if it has not begun, in milliseconds. */
+    long lateness(long now) {
+        return (hasBegun() ? beganAt : now) - task.dueSince(attempt.dueAt());
+    }
+
+    boolean hasBegun() {
+        return beganAt != 0;
     }
 
     /** How long the attempt took. */
@@ -147,7 +151,7 @@ final class RunningTurn<S> implements Turn {
 
     /** Prevents the attempt, and returns false if it has begun. */
     synchronized boolean cancel() {
-        cancelled = beganAt == 0;
+        cancelled = !hasBegun();
         return cancelled;
     }
 

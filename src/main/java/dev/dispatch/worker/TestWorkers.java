@@ -40,8 +40,14 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     private final AtomicLong now;
     private long nextToken = 1;
 
+    /** With Jackson's default mapper, and the modules on the class path. */
     public TestWorkers(Worker<S> worker, Class<S> state, Instant start) {
-        this(kind(worker, state), new Roster(Task.TYPE), new AtomicLong(start.toEpochMilli()));
+        this(worker, state, start, JsonMapper.builder().findAndAddModules().build());
+    }
+
+    /** With the mapper of the application, for states that need its settings or serializers. */
+    public TestWorkers(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
+        this(kind(worker, state, mapper), new Roster(Task.TYPE), new AtomicLong(start.toEpochMilli()));
     }
 
     private TestWorkers(WorkerKind<S> kind, Roster roster, AtomicLong now) {
@@ -51,8 +57,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
         this.now = now;
     }
 
-    private static <S> WorkerKind<S> kind(Worker<S> worker, Class<S> state) {
-        JsonMapper mapper = JsonMapper.builder().findAndAddModules().build();
+    private static <S> WorkerKind<S> kind(Worker<S> worker, Class<S> state, JsonMapper mapper) {
         WorkerSettings defaults = WorkerSettings.of(new Binder(List.of()), "test");
         return new WorkerKind<>("test", () -> worker, new StateCodec<>(mapper, mapper.constructType(state)), defaults);
     }

@@ -8,7 +8,7 @@ public interface Turn {
     /** The name of the worker. */
     String name();
 
-    /** A UUID that is the same in every attempt of this turn, for example for the header {@code Idempotency-Key}. */
+    /** A UUID that is the same in every attempt of this turn, for example for the header {@code Idempotency-Key}. If a caller changes the state between two attempts, the next one has another id. */
     String id();
 
     /** The time for which this turn was scheduled; the same in every attempt. */
@@ -17,7 +17,7 @@ public interface Turn {
     /** The time since the first attempt of this turn; zero in the first one. */
     Duration failingFor();
 
-    /** Sets when the next turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. */
+    /** Sets when the next turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}. */
     void next(Duration delay);
 
     /** Removes the worker when this attempt succeeds. */

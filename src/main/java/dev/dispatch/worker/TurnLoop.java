@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
 /**
@@ -58,6 +59,7 @@ final class TurnLoop<S> {
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
     private boolean wasSuspended;
+    private boolean takesTurns;
     private boolean isDraining;
     private int largestRoster;
     private long nextToken;
@@ -94,8 +96,13 @@ final class TurnLoop<S> {
                 new TurnThreads(kind.settings().limit(), executor, () -> LockSupport.unpark(isBusy ? null : thread));
     }
 
+    /** Looks after the rosters that live here, but takes no turns yet. */
     void start() {
         thread.start();
+    }
+
+    void takeTurns() {
+        tell(() -> takesTurns = true);
     }
 
     /** Takes no more turns, and returns those that have not begun. Results are still delivered. */
@@ -216,19 +223,39 @@ final class TurnLoop<S> {
     /** How many more turns this center can take: one for each thread, and as many as begin soon after them. */
     private int capacity() {
         int present = rosters.values().stream().mapToInt(RosterLink::turns).sum();
-        return isDraining || wasSuspended ? 0 : Math.max(0, kind.settings().limit() + threads.queueLength() - present);
+        return !takesTurns || isDraining || wasSuspended
+                ? 0
+                : Math.max(0, kind.settings().limit() + threads.queueLength() - present);
     }
 
     private void check(long now) {
         if (Math.abs(now - checkedAt) >= CHECK_MILLIS) {
             checkedAt = now;
             running().forEach(turn -> turn.enforceTimeout(now));
-            long oldest = rosters.values().stream()
-                    .mapToLong(roster -> roster.nextTurnAt)
-                    .reduce(now, Math::min);
-            // With a free thread, an old deadline only means that a worker was resumed, or enlisted for the past
-            metrics.report(threads.busy(), threads.busy() < kind.settings().limit() ? 0 : now - oldest, now);
+            long waitMillis = rosters.values().stream()
+                    .mapToLong(roster -> roster.waitMillis(now))
+                    .max()
+                    .orElse(0);
+            metrics.report(threads.busy(), waitMillis, obstacle(), now);
         }
+    }
+
+    /** What may keep due turns from beginning; null if nothing is known, or if that is intended. */
+    private @Nullable String obstacle() {
+        String prefix = "dispatch.workers." + kind.name();
+        if (!takesTurns || isDraining) {
+            return null;
+        }
+        if (!centers.areEnough()) {
+            return centers.shortage();
+        }
+        if (threads.busy() >= kind.settings().limit()) {
+            return "%d run at once; %s.limit can allow more"
+                    .formatted(kind.settings().limit(), prefix);
+        }
+        return kind.settings().awaitStore()
+                ? "each waits for the store, as %s.await-store says".formatted(prefix)
+                : null;
     }
 
     /** Finds rosters that have moved here or away, and turns that somebody has made due. */

@@ -30,6 +30,7 @@ final class TurnThreads {
     /** Those of the busy threads that have not taken their first turn yet. */
     private final AtomicInteger starting = new AtomicInteger();
 
+    private final ThreadContext context = new ThreadContext();
     private final int limit;
     private final Executor threads;
     private final Runnable idle;
@@ -97,6 +98,7 @@ final class TurnThreads {
         starting.decrementAndGet();
         try {
             for (RunningTurn<?> turn = waiting.poll(); turn != null; turn = waiting.poll()) {
+                context.clear();
                 if (turn.run()) {
                     ended.add(turn);
                 }

@@ -21,7 +21,7 @@ package dev.dispatch.worker;
  * <p>Different workers run in parallel, so the bean must be thread-safe. The attempts of one worker overlap only after a freeze or a
  * network split.
  *
- * @param <S> the state: a record, or any other immutable type that Jackson can write and read
+ * @param <S> the state: a record, or any other immutable type that Jackson can write and read. A state that would not come back equal is refused
  */
 public interface Worker<S> {
     /**
@@ -33,7 +33,7 @@ public interface Worker<S> {
      */
     S turn(S state, Turn turn) throws Exception;
 
-    /** Returns when a worker in this state is due. Asked when it is enlisted, and after each update and turn. */
+    /** Returns when a worker in this state is due. Asked when it is enlisted, after each update and turn, and when instances come and go, so it should be quick and free of side effects. */
     default Schedule schedule(S state) {
         return Schedule.once();
     }

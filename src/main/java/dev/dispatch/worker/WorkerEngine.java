@@ -10,17 +10,13 @@ import dev.dispatch.cluster.FreezeDetector;
 import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.cluster.member.MemberConfig;
 import dev.dispatch.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.registry.LocatedWorker;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.registry.HeapBudget;
 import dev.dispatch.registry.RosterClient;
 import dev.dispatch.registry.Rosters;
 import dev.dispatch.registry.WorkerPager;
-import dev.dispatch.registry.protocol.RosterCommand;
-import dev.dispatch.registry.protocol.RosterQuery;
 import dev.dispatch.registry.protocol.TaskCommand;
 import dev.dispatch.roster.Task;
 import dev.dispatch.roster.Tasks;
-import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.store.TaskStore;
@@ -28,8 +24,8 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
@@ -42,17 +38,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
  * Runs a dispatch center inside of an application, for its workers. The center has a context of its own, so its beans neither replace nor use
  * those of the application.
  */
-final class WorkerEngine implements SmartLifecycle {
+final class WorkerEngine
+        implements SmartLifecycle, BeanFactoryAware, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
     /** Starts before the web server and stops after it, so requests can always use workers. */
     private static final int PHASE = DEFAULT_PHASE - 4_096;
 
@@ -62,6 +65,10 @@ final class WorkerEngine implements SmartLifecycle {
     /** Turns get this time to end after they are interrupted. */
     private static final Duration INTERRUPTION = Duration.ofSeconds(2);
 
+    /** How long turns wait for the application to become ready. A runner may never return, or wait for a turn. */
+    private static final Duration START = Duration.ofSeconds(30);
+
+    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
     private static final int IDLE_SECONDS = 30;
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
     private static final Logger log = LoggerFactory.getLogger(WorkerEngine.class);
@@ -69,13 +76,16 @@ final class WorkerEngine implements SmartLifecycle {
     private final Map<String, WorkerKind<?>> kinds = new ConcurrentHashMap<>();
     private final Map<String, KindWorkers<?>> workers = new ConcurrentSkipListMap<>();
     private final Map<String, RosterClient> clients = new ConcurrentHashMap<>();
-    private final Map<String, BooleanSupplier> suspensions = new ConcurrentHashMap<>();
+    private final Map<String, ClusterRosters> access = new ConcurrentHashMap<>();
     private final Map<String, WorkerPager> pagers = new ConcurrentHashMap<>();
     private final Map<String, TurnLoop<?>> loops = new ConcurrentHashMap<>();
     private final AnnotationConfigApplicationContext center;
     private final InstantSource clock = InstantSource.system();
     private final @Nullable BeanFactory database;
     private Optional<TaskStore> store = Optional.empty();
+    private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
+    private boolean awaitsReadiness;
+    private boolean takesTurns;
     private volatile boolean running;
 
     /**
@@ -95,11 +105,20 @@ final class WorkerEngine implements SmartLifecycle {
                         .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
         // Before the center gets rosters, whose turns would be late meanwhile
         center.registerBean(SmartInitializingSingleton.class, () -> this::startKinds);
+        center.addApplicationListener(event -> {
+            if (event instanceof AvailabilityChangeEvent<?> change && change.getState() == LivenessState.BROKEN) {
+                breakDown();
+            }
+        });
+        background.setThreadNamePrefix("worker-schedules-");
+        background.setDaemon(true);
     }
 
     <S> Workers<S> add(WorkerKind<S> kind) {
         kinds.put(kind.name(), kind);
-        KindWorkers<S> added = new KindWorkers<>(kind, new ClusterRosters(kind.name()), clock);
+        ClusterRosters rosters = new ClusterRosters();
+        access.put(kind.name(), rosters);
+        KindWorkers<S> added = new KindWorkers<>(kind, rosters, clock);
         workers.put(kind.name(), added);
         return added;
     }
@@ -123,6 +142,12 @@ final class WorkerEngine implements SmartLifecycle {
         return pagers.get(kind);
     }
 
+    /** Only a {@code SpringApplication} says when it is ready. */
+    @Override
+    public void setBeanFactory(BeanFactory application) {
+        awaitsReadiness = application.containsBean("springApplicationArguments");
+    }
+
     @Override
     public void start() {
         try {
@@ -132,12 +157,60 @@ final class WorkerEngine implements SmartLifecycle {
             throw e;
         }
         running = true;
+        background.setErrorHandler(center.getBean(TaskFailures.class).of("schedules"));
+        background.initialize();
+        if (awaitsReadiness) {
+            var unused =
+                    background.schedule(this::takeTurnsUnready, clock.instant().plus(START));
+        } else {
+            takeTurns();
+        }
+    }
+
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            takeTurns();
+        }
+    }
+
+    private synchronized void takeTurnsUnready() {
+        if (!takesTurns) {
+            log.warn("The application is not ready after {} s; turns begin all the same", START.toSeconds());
+            takeTurns();
+        }
+    }
+
+    private synchronized void takeTurns() {
+        if (running && !takesTurns) {
+            takesTurns = true;
+            center.getBean(Drain.class).takeWorkers();
+            loops.values().forEach(TurnLoop::takeTurns);
+            kinds.values().forEach(this::reviewSchedules);
+        }
+    }
+
+    private void reviewSchedules(WorkerKind<?> kind) {
+        RosterClient client = Objects.requireNonNull(clients.get(kind.name()));
+        ScheduleReview<?> review = new ScheduleReview<>(kind, Objects.requireNonNull(access.get(kind.name())), clock);
+        var unused = background.scheduleWithFixedDelay(
+                () -> review.run(client.rosters().own(), client.centers().processes()), REVIEW_INTERVAL);
+    }
+
+    /** The member has ended, such as after an {@link OutOfMemoryError}. Other instances repeat the turns that run here. */
+    private void breakDown() {
+        access.values()
+                .forEach(rosters ->
+                        rosters.refuse("This instance has left its cluster, and needs a restart; use another one"));
+        loops.values().forEach(TurnLoop::drain);
+        loops.values().forEach(TurnLoop::interruptTurns);
     }
 
     private void startKinds() {
         DispatchProperties properties = center.getBean(DispatchProperties.class);
         store = TaskStore.open(properties, database, center.getBean(TaskFailures.class));
-        kinds.values().forEach(kind -> start(kind, properties));
+        HeapBudget heap = HeapBudget.of(centers(), properties, clients.values());
+        kinds.values().forEach(kind -> start(kind, properties, heap));
         center.getBean(Drain.class).awaitTurns(() -> loops.values().stream().allMatch(TurnLoop::isIdle));
         Map<String, Rosters> rosters = new HashMap<>();
         clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
@@ -145,6 +218,12 @@ final class WorkerEngine implements SmartLifecycle {
                 || kinds.values().stream().anyMatch(kind -> kind.settings().awaitStore());
         store.ifPresent(opened -> opened.start(rosters, isAwaited));
         Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
+        // Only this instance can hold the workers of a kind that the others lack
+        if (cluster.getMembers().stream()
+                .allMatch(other ->
+                        EmbeddedCenter.missingKinds(cluster, other).findAny().isEmpty())) {
+            center.getBean(Drain.class).defer();
+        }
         log.info(
                 "{} runs the workers of {} in the cluster {}, at {}; other instances: {}",
                 centers().self().city(),
@@ -158,7 +237,7 @@ final class WorkerEngine implements SmartLifecycle {
         }
     }
 
-    private void start(WorkerKind<?> kind, DispatchProperties properties) {
+    private void start(WorkerKind<?> kind, DispatchProperties properties, HeapBudget heap) {
         if (kind.settings().awaitStore() && store.isEmpty()) {
             throw new StartRefusedException(
                     "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
@@ -172,7 +251,7 @@ final class WorkerEngine implements SmartLifecycle {
         pagers.put(kind.name(), new WorkerPager(client.rosters(), client, Task.TYPE));
         BooleanSupplier isSuspended = new FreezeDetector(properties.cluster().failureDetection())
                 .watch(hazelcast, client.rosters()::askOthers);
-        suspensions.put(kind.name(), isSuspended);
+        Objects.requireNonNull(access.get(kind.name())).open(client, heap, isSuspended);
         TurnLoop<?> loop = new TurnLoop<>(
                 kind,
                 client,
@@ -216,7 +295,10 @@ final class WorkerEngine implements SmartLifecycle {
     /** Lets running turns end, interrupts the rest, saves, and leaves the cluster. Other instances repeat interrupted turns at once. */
     @Override
     public void stop() {
-        running = false;
+        synchronized (this) {
+            running = false;
+        }
+        background.shutdown();
         loops.values().forEach(TurnLoop::drain);
         if (!awaitDrained(DRAIN)) {
             loops.values().forEach(TurnLoop::interruptTurns);
@@ -241,6 +323,10 @@ final class WorkerEngine implements SmartLifecycle {
     }
 
     private void stopKinds() {
+        // Only now, as turns may change other workers; and before the last save, which must have all that was
+        // acknowledged
+        access.values().forEach(rosters -> rosters.refuse("This instance is stopping, and accepts no more calls"));
+        access.values().forEach(ClusterRosters::close);
         loops.values().forEach(TurnLoop::stop);
         store.ifPresent(TaskStore::stop);
         clients.values().forEach(RosterClient::close);
@@ -260,53 +346,5 @@ final class WorkerEngine implements SmartLifecycle {
     @Override
     public int getPhase() {
         return PHASE;
-    }
-
-    /** The rosters of a kind in the cluster, once this center has joined it. */
-    private final class ClusterRosters implements RosterAccess {
-        private final String kind;
-
-        ClusterRosters(String kind) {
-            this.kind = kind;
-        }
-
-        private RosterClient client() {
-            RosterClient client = clients.get(kind);
-            if (client == null) {
-                throw new IllegalStateException(
-                        "Workers can be used once the application has started, such as in an ApplicationRunner");
-            }
-            return client;
-        }
-
-        @Override
-        public Set<Integer> keys() {
-            return client().rosters().all();
-        }
-
-        @Override
-        public int key(String name) {
-            return client().rosters().key(name);
-        }
-
-        @Override
-        public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
-            if (suspensions.getOrDefault(kind, () -> false).getAsBoolean()) {
-                // The merge would undo the change, or all that the others have done meanwhile
-                throw new RegistryUnavailableException(
-                        "This instance was frozen; changes are refused until it has rejoined the others", null);
-            }
-            return client().execute(commands);
-        }
-
-        @Override
-        public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-            return client().query(keys, query);
-        }
-
-        @Override
-        public LocatedWorker locate(WorkerSnapshot worker) {
-            return client().rosters().locate(worker);
-        }
     }
 }

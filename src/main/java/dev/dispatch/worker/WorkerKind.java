@@ -1,5 +1,7 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.roster.Task;
+import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.schedule.Timing;
 import dev.dispatch.state.StateCodec;
 import dev.dispatch.state.StateCodec.Decoded;
@@ -14,6 +16,15 @@ import java.util.function.Supplier;
 record WorkerKind<S>(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
     Timing timing(S state) {
         return Objects.requireNonNull(worker.get().schedule(state), "The schedule is null").timing;
+    }
+
+    /** Throws an {@link UnreadableStateException} if the state does not fit its type. */
+    Decoded<S> read(WorkerSnapshot worker) {
+        try {
+            return codec.read(((Task) worker.state()).state());
+        } catch (IllegalStateException e) {
+            throw new UnreadableStateException(name, worker.name(), e);
+        }
     }
 
     /** Writes a state, unless it is too large. */

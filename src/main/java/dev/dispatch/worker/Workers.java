@@ -12,18 +12,37 @@ import java.util.stream.Stream;
  * several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
  * <p>Names have 1 to 64 characters. Every method can throw a {@link RegistryUnavailableException} if the other instances do not answer
- * within ten seconds. When a method returns, its change survives the loss of one of several instances.
+ * within ten seconds, if this instance is stopping, or if new states do not fit into the heaps. When a method returns, its change survives
+ * the loss of one of several instances, and with a store a graceful stop of all.
+ *
+ * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state is too large or would not
+ * come back equal from JSON.
  */
 public interface Workers<S> {
     /** Enlists a worker, and returns false if the name is taken. */
     boolean enlist(String name, S state);
 
-    /** Enlists workers whose names are free, and returns how many. The first turns are spread over the interval of their schedule. */
+    /** Enlists workers whose names are free, and returns how many. Checks all names and states first. The first turns are spread over the interval of their schedule. */
     long enlist(Map<String, S> states);
 
+    /**
+     * Enlists a worker, or replaces its state between two turns without reading it. So it also repairs a state that cannot be read, and drops
+     * fields that only another version knows. Waits for a running turn, as {@link #update} does.
+     */
+    default void put(String name, S state) {
+        if (!enlist(name, state)) {
+            update(name, before -> state);
+        }
+    }
+
+    /**
+     * Returns a worker; empty if there is none of this name.
+     *
+     * @throws UnreadableStateException if its state does not fit the type
+     */
     Optional<Status<S>> find(String name);
 
-    /** All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state. */
+    /** All workers, in no order. Workers that change meanwhile are returned in an earlier or in their later state. Skips and logs workers whose state does not fit the type. */
     Stream<Status<S>> stream();
 
     /**
@@ -31,11 +50,12 @@ public interface Workers<S> {
      * on a conflict, so it must have no side effects. Waits for a running turn, up to the timeout of the kind.
      *
      * @throws NoSuchElementException if there is no such worker
+     * @throws UnreadableStateException if its state does not fit the type
      * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each other
      */
     S update(String name, UnaryOperator<S> change);
 
-    /** Makes the next turn due now, and returns false if there is no such worker or it is paused. */
+    /** Makes a turn due now, and returns false if there is no such worker or it is paused. The times of the schedule stay as they are. */
     boolean run(String name);
 
     /** Pauses a worker until {@link #resume}, and returns false if there is none of this name. */

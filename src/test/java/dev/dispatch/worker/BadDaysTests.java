@@ -19,6 +19,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.MDC;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -40,8 +42,11 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.i18n.LocaleContextHolder;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.security.authentication.TestingAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextHolder;
 
 /** Turns that misbehave, instances that differ, and a store that is away. */
 @Tag("cluster")
@@ -62,6 +67,18 @@ class BadDaysTests {
                     case "throws" -> throw new IOException("no\0answer");
                     case "hangs" -> new Semaphore(0).acquire();
                     case "ignores interrupts" -> RELEASE.acquireUninterruptibly();
+                    case "leaves things behind" -> {
+                        MDC.put("customer", "Ada");
+                        LocaleContextHolder.setLocale(Locale.JAPAN);
+                        SecurityContextHolder.getContext().setAuthentication(new TestingAuthenticationToken("Ada", ""));
+                    }
+                    case "looks" -> {
+                        return "%s %s %s"
+                                .formatted(
+                                        MDC.get("customer"),
+                                        LocaleContextHolder.getLocaleContext(),
+                                        SecurityContextHolder.getContext().getAuthentication());
+                    }
                     default -> {}
                 }
                 return "done";
@@ -172,6 +189,21 @@ class BadDaysTests {
         jobs.terminate("Bob");
         RELEASE.release();
         awaitState(jobs, "Cid", "done");
+        assertThat(log).containsPattern("Cid \\(jobs\\) took \\d+ ms, longer than dispatch.workers.jobs.timeout");
+        assertThat(client.meters().get("dispatch.workers.timeouts").counter().count())
+                .isGreaterThanOrEqualTo(2);
+    }
+
+    @Test
+    void eachTurnBeginsWithACleanThread() {
+        Workers<String> jobs = start("--dispatch.workers.jobs.limit=1").jobs();
+        for (int round = 0; round < 5; round++) {
+            jobs.put("Ada", "leaves things behind");
+            awaitState(jobs, "Ada", "done");
+            jobs.put("Bob", "looks");
+            await().until(() -> !jobs.find("Bob").orElseThrow().state().equals("looks"));
+            assertThat(jobs.find("Bob").orElseThrow().state()).isEqualTo("null null null");
+        }
     }
 
     @Test
@@ -212,13 +244,19 @@ class BadDaysTests {
         String[] store = {
             "--dispatch.store.type=sqlite", "--dispatch.store.file=" + file, "--dispatch.workers.jobs.await-store=true"
         };
-        Workers<String> jobs = start(store).jobs();
+        Client client = start(store);
+        Workers<String> jobs = client.jobs();
         assertThat(jobs.stream()).isEmpty(); // all rosters are loaded
         try (Connection other = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
                 Statement lock = other.createStatement()) {
             lock.execute("BEGIN IMMEDIATE");
             jobs.enlist("Ada", "works");
-            await().during(Duration.ofSeconds(1)).until(BEGUN::isEmpty);
+            await().until(() -> client.meters()
+                            .get("dispatch.workers.lateness.max.seconds")
+                            .gauge()
+                            .value()
+                    > 3);
+            assertThat(BEGUN).isEmpty();
             lock.execute("COMMIT");
         }
         JdbcTemplate sql = new JdbcTemplate(new DriverManagerDataSource("jdbc:sqlite:" + file));

@@ -76,6 +76,7 @@ final class SimulatedCenter {
                         time.fail(failure);
                     }
                 });
+        loop.takeTurns();
         stepIn(0);
     }
 

@@ -43,6 +43,7 @@ class TurnLoopTests {
         TurnLoop<String> loop = new TurnLoop<>(
                 kind, client, () -> isSuspended, () -> Instant.ofEpochSecond(1), Runnable::run, mock(), mock());
 
+        loop.takeTurns();
         loop.step();
         loop.step(); // repeats its exchange, as a process has gone
 

@@ -36,6 +36,9 @@ public final class MemberConfig {
     /** The attribute that lists the kinds of workers of an application. Like {@link #PROCESS}, it can differ between members. */
     public static final String KINDS = "kinds";
 
+    /** The attribute with the version of the protocol. */
+    public static final String PROTOCOL_VERSION = "The protocol of this version";
+
     /** Incremented by a version whose centers cannot share a cluster with older ones. */
     private static final int PROTOCOL = 3;
 
@@ -114,16 +117,24 @@ public final class MemberConfig {
                 .map(location -> location.url() == null ? "sqlite" : "postgresql")
                 .orElse("none");
         return Map.of(
-                "The protocol of this version", "" + PROTOCOL,
-                "DISPATCH_CLUSTER_BACKUPS", "" + properties.cluster().backups(),
+                PROTOCOL_VERSION,
+                "" + PROTOCOL,
+                "DISPATCH_CLUSTER_BACKUPS",
+                "" + properties.cluster().backups(),
                 "DISPATCH_CLUSTER_FAILURE_DETECTION",
-                        properties.cluster().failureDetection().toSeconds() + "s",
-                "DISPATCH_HERO_TURN_INTERVAL", hero.turnInterval().toMillis() + "ms",
-                "DISPATCH_HERO_REST_PROBABILITY", "" + hero.restProbability(),
-                "DISPATCH_HERO_WIN_PROBABILITY", "" + hero.winProbability(),
-                "DISPATCH_HERO_MAX_WOUND", "" + hero.maxWound(),
-                "DISPATCH_HERO_MAX_RECOVERY", "" + hero.maxRecovery(),
-                "DISPATCH_STORE", store);
+                properties.cluster().failureDetection().toSeconds() + "s",
+                "DISPATCH_HERO_TURN_INTERVAL",
+                hero.turnInterval().toMillis() + "ms",
+                "DISPATCH_HERO_REST_PROBABILITY",
+                "" + hero.restProbability(),
+                "DISPATCH_HERO_WIN_PROBABILITY",
+                "" + hero.winProbability(),
+                "DISPATCH_HERO_MAX_WOUND",
+                "" + hero.maxWound(),
+                "DISPATCH_HERO_MAX_RECOVERY",
+                "" + hero.maxRecovery(),
+                "DISPATCH_STORE",
+                store);
     }
 
     /**

@@ -1,0 +1,131 @@
+package dev.dispatch.worker;
+
+import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.registry.protocol.TaskCommand;
+import dev.dispatch.roster.Task;
+import dev.dispatch.roster.Task.Deadline;
+import dev.dispatch.roster.Tasks;
+import dev.dispatch.roster.WorkerSnapshot;
+import dev.dispatch.schedule.Timing;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies schedules that a deploy has changed to the waiting workers of one kind. An instance reviews each roster that it gets. It reviews all
+ * its rosters again when another instance leaves, which may have set deadlines by an older version. Not thread-safe.
+ */
+final class ScheduleReview<S> {
+    private static final Logger log = LoggerFactory.getLogger(ScheduleReview.class);
+
+    private final WorkerKind<S> kind;
+    private final RosterAccess rosters;
+    private final InstantSource clock;
+    private final Set<Integer> reviewed = new HashSet<>();
+    private Set<UUID> processes = Set.of();
+
+    /** What one run has found. */
+    private static final class Findings {
+        int moved;
+        int notPostponed;
+        int failed;
+        String firstFailure = "";
+    }
+
+    ScheduleReview(WorkerKind<S> kind, RosterAccess rosters, InstantSource clock) {
+        this.kind = kind;
+        this.rosters = rosters;
+        this.clock = clock;
+    }
+
+    /** Reviews those of this instance's rosters that need it. Expected every few seconds. */
+    void run(Set<Integer> own, Set<UUID> present) {
+        boolean hasLeft = !present.containsAll(processes);
+        processes = present;
+        if (hasLeft) {
+            reviewed.clear();
+            return; // the turns of the failover come first
+        }
+        reviewed.retainAll(own);
+        Findings findings = new Findings();
+        try {
+            for (int key : own) {
+                if (!reviewed.contains(key)
+                        && rosters.pages(key)
+                                        .filter(page -> !review(key, page, findings))
+                                        .count()
+                                == 0) {
+                    reviewed.add(key);
+                }
+            }
+        } catch (RegistryUnavailableException e) {
+            log.debug("Could not review the schedules of {}; retrying", kind.name(), e);
+        }
+        report(findings);
+    }
+
+    /** Returns false if a worker has changed meanwhile, and needs another review. */
+    private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
+        long now = clock.millis();
+        List<Tasks.Result> changes = new ArrayList<>();
+        for (WorkerSnapshot worker : page) {
+            Task task = (Task) worker.state();
+            if (task.attempt() != null || task.isFailing() || worker.nextTurnAt() <= now) {
+                continue; // the end of its turn asks for the schedule
+            }
+            try {
+                Deadline before = task.deadline(worker.nextTurnAt());
+                Timing timing = kind.timing(kind.read(worker).state());
+                Deadline next = timing.afterDeploy(before, task.lastDueAt(), now, place(worker.name()));
+                if (!next.equals(before)) {
+                    changes.add(Tasks.Result.ofDeadline(worker.name(), task.revision(), next));
+                }
+                findings.moved += next.at() == before.at() ? 0 : 1;
+                findings.notPostponed += timing.hasGiven(next) ? 0 : 1;
+            } catch (RuntimeException e) {
+                log.debug("Could not review the schedule of {} ({})", worker.name(), kind.name(), e);
+                if (findings.failed++ == 0) {
+                    findings.firstFailure = e instanceof UnreadableStateException
+                            ? String.valueOf(e.getMessage())
+                            : worker.name() + ": " + e;
+                }
+            }
+        }
+        return changes.isEmpty()
+                || rosters.execute(Map.of(key, new TaskCommand.RescheduleTasks(Tasks.Results.of(changes))))
+                        .containsValue(changes.size());
+    }
+
+    /** From 0 to 1, and spread evenly also for similar names. */
+    private static double place(String name) {
+        return ((name.hashCode() * 0x9E3779B97F4A7C15L) >>> Integer.SIZE) / 0x1p32;
+    }
+
+    private void report(Findings findings) {
+        if (findings.moved > 0) {
+            log.info(
+                    "The schedule of {} has changed; workers with a new deadline here: {}",
+                    kind.name(),
+                    findings.moved);
+        }
+        if (findings.notPostponed > 0) {
+            log.info(
+                    "Schedule.at now gives a later time for {} workers of {}; each keeps its deadline until it is updated",
+                    findings.notPostponed,
+                    kind.name());
+        }
+        if (findings.failed > 0) {
+            log.warn(
+                    "Cannot get the state or the schedule of {} workers of {}, which keep their deadlines. The first is {}",
+                    findings.failed,
+                    kind.name(),
+                    findings.firstFailure);
+        }
+    }
+}
