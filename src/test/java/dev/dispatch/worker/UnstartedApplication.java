@@ -1,0 +1,50 @@
+package dev.dispatch.worker;
+
+import dev.dispatch.settings.DispatchProperties;
+import java.util.Objects;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.LifecycleProcessor;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/** An application with the kind {@code devices} that reads its settings, but starts no member. */
+@AutoConfigurationPackage
+@ImportAutoConfiguration({WorkersAutoConfiguration.class, WorkersWebConfiguration.class})
+class UnstartedApplication {
+    static SpringApplicationBuilder builder() {
+        return new SpringApplicationBuilder(UnstartedApplication.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties("spring.config.name=none", "spring.main.banner-mode=off");
+    }
+
+    /** The settings that the engine would start with. */
+    static DispatchProperties properties(ApplicationContext application) {
+        Object center = ReflectionTestUtils.getField(application.getBean(WorkerEngine.class), "center");
+        return Binder.get(((ApplicationContext) Objects.requireNonNull(center)).getEnvironment())
+                .bindOrCreate("dispatch", DispatchProperties.class);
+    }
+
+    static WorkerSettings settings(ApplicationContext application, String kind) {
+        return WorkerSettings.of(Binder.get(application.getEnvironment()), kind);
+    }
+
+    @Bean
+    Worker<String> devices() {
+        return (state, turn) -> state;
+    }
+
+    @Bean
+    LifecycleProcessor lifecycleProcessor() {
+        return new DefaultLifecycleProcessor() {
+            @Override
+            public void onRefresh() {}
+        };
+    }
+}
