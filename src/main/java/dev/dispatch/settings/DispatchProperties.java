@@ -1,26 +1,14 @@
 package dev.dispatch.settings;
 
-import jakarta.validation.Valid;
-import jakarta.validation.constraints.DecimalMax;
-import jakarta.validation.constraints.DecimalMin;
-import jakarta.validation.constraints.Max;
-import jakarta.validation.constraints.Min;
-import jakarta.validation.constraints.NotBlank;
-import jakarta.validation.constraints.NotEmpty;
-import jakarta.validation.constraints.Pattern;
-import jakarta.validation.constraints.Size;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
-import org.hibernate.validator.constraints.time.DurationMax;
-import org.hibernate.validator.constraints.time.DurationMin;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.validation.annotation.Validated;
 
 /**
  * All settings of a center. Each can be set in the environment: {@code dispatch.cluster.backups} is
@@ -36,45 +24,43 @@ import org.springframework.validation.annotation.Validated;
  * @param allowedHosts host names besides localhost that requests may address
  * @param trustedProxies addresses and ranges of proxies whose {@code X-Forwarded-*} headers count
  */
-@Validated
 @ConfigurationProperties("dispatch")
 public record DispatchProperties(
-        @Nullable @Size(min = 1, max = 64) @Pattern(regexp = READABLE, message = UNREADABLE)
-        String city,
-
-        @Nullable @Min(0) @Max(65535) Integer port,
-        @DefaultValue("127.0.0.1") @NotBlank String bindAddress,
-
-        @Nullable
-        @Pattern(regexp = "[^\\p{Cc}]{12,128}", message = "must have 12 to 128 characters, and no control characters")
-        @Pattern(regexp = READABLE, message = UNREADABLE)
-        String password,
-
+        @Nullable String city,
+        @Nullable Integer port,
+        @DefaultValue("127.0.0.1") String bindAddress,
+        @Nullable String password,
         @Nullable String publicUrl,
         @Nullable PortRange publishedPorts,
         @DefaultValue List<String> allowedHosts,
         @DefaultValue List<String> trustedProxies,
-        @DefaultValue @Valid Cluster cluster,
-        @DefaultValue @Valid Patrol patrol,
-        @DefaultValue @Valid Hero hero,
-        @DefaultValue @Valid Store store,
-        @DefaultValue @Valid Oidc oidc,
-        @DefaultValue @Valid Monitoring monitoring) {
+        @DefaultValue Cluster cluster,
+        @DefaultValue Patrol patrol,
+        @DefaultValue Hero hero,
+        @DefaultValue Store store,
+        @DefaultValue Oidc oidc,
+        @DefaultValue Monitoring monitoring) {
 
     /** The user who logs in with the password. */
     public static final String USER = "dispatcher";
 
-    /** Java replaces the bytes that it cannot read in the locale, so different texts become equal. */
-    private static final String READABLE = "[^\\uFFFD]*";
-
-    private static final String UNREADABLE = "has characters that cannot be read in this locale; set LC_ALL=C.UTF-8";
-
-    /** Scripts set variables to empty text, as in {@code CITY_NAME= }, which counts as unset. */
+    /**
+     * Scripts set variables to empty text, as in {@code CITY_NAME= }, which counts as unset.
+     *
+     * @throws InvalidSettingsException if a setting is beyond its {@link Limits}
+     */
     public DispatchProperties {
         city = city == null || city.isBlank() ? null : city.strip();
         bindAddress = bindAddress.equals("localhost") ? "127.0.0.1" : bindAddress;
         password = unlessEmpty(password);
         publicUrl = publicUrl == null || publicUrl.isEmpty() ? null : origin(publicUrl);
+        new Limits()
+                .center(city, port, bindAddress, password)
+                .cluster(cluster)
+                .heroes(patrol, hero)
+                .store(store)
+                .access(oidc, monitoring)
+                .enforce();
     }
 
     /** The URL as browsers send it in the header Origin. */
@@ -88,9 +74,8 @@ public record DispatchProperties(
         } catch (URISyntaxException e) {
             // refused like the others
         }
-        throw new StartRefusedException(
-                "DISPATCH_PUBLIC_URL=%s: must be a URL such as https://dispatch.example, without a path"
-                        .formatted(url));
+        throw new InvalidSettingsException(
+                "dispatch.public-url", url, "must be a URL such as https://dispatch.example, without a path");
     }
 
     private static @Nullable String unlessEmpty(@Nullable String value) {
@@ -127,17 +112,13 @@ public record DispatchProperties(
      * @param failureDetection how long a center may be silent until the others take over its heroes, in whole seconds
      */
     public record Cluster(
-            @DefaultValue("dispatch") @NotBlank @Pattern(regexp = READABLE, message = UNREADABLE)
-            String name,
-
+            @DefaultValue("dispatch") String name,
             @DefaultValue("tcp") Discovery discovery,
-            @DefaultValue({"127.0.0.1"}) @NotEmpty List<@NotBlank String> members,
-            @DefaultValue("5701") @Min(1) @Max(65535) int port,
-            @DefaultValue("1") @Min(0) @Max(6) int backups,
-            @DefaultValue("1") @Min(1) @Max(1000) int minimumCenters,
-
-            @DefaultValue("5s") @DurationMin(seconds = 3) @DurationMax(seconds = 60)
-            Duration failureDetection) {
+            @DefaultValue({"127.0.0.1"}) List<String> members,
+            @DefaultValue("5701") int port,
+            @DefaultValue("1") int backups,
+            @DefaultValue("1") int minimumCenters,
+            @DefaultValue("5s") Duration failureDetection) {
 
         /** Hazelcast counts in seconds. */
         public Cluster {
@@ -150,9 +131,7 @@ public record DispatchProperties(
      *
      * @param beat shortest time between two beats
      */
-    public record Patrol(
-            @DefaultValue("100ms") @DurationMin(millis = 10) @DurationMax(seconds = 1)
-            Duration beat) {}
+    public record Patrol(@DefaultValue("100ms") Duration beat) {}
 
     /**
      * The rules of a turn, which must be the same on all centers of a cluster.
@@ -164,17 +143,11 @@ public record DispatchProperties(
      * @param maxRecovery the most health that a rest restores
      */
     public record Hero(
-            @DefaultValue("4s") @DurationMin(millis = 50) @DurationMax(hours = 24)
-            Duration turnInterval,
-
-            @DefaultValue("0.25") @DecimalMin("0") @DecimalMax("1")
-            double restProbability,
-
-            @DefaultValue("0.5") @DecimalMin("0") @DecimalMax("1")
-            double winProbability,
-
-            @DefaultValue("40") @Min(0) @Max(1000) int maxWound,
-            @DefaultValue("40") @Min(0) @Max(1000) int maxRecovery) {}
+            @DefaultValue("4s") Duration turnInterval,
+            @DefaultValue("0.25") double restProbability,
+            @DefaultValue("0.5") double winProbability,
+            @DefaultValue("40") int maxWound,
+            @DefaultValue("40") int maxRecovery) {}
 
     /**
      * Where heroes are kept when the last center stops, which must be the same for all centers of a cluster.
@@ -190,21 +163,13 @@ public record DispatchProperties(
     public record Store(
             @Nullable StoreType type,
             @Nullable String file,
-
-            @Nullable
-            @Pattern(
-                    regexp = "jdbc:postgresql:.+",
-                    message = "must be a URL such as jdbc:postgresql://host:5432/database")
-            String url,
-
+            @Nullable String url,
             @Nullable String username,
             @Nullable String password,
             @DefaultValue("memory") Acknowledge acknowledge,
             @DefaultValue("resume") AfterOutage afterOutage,
             @DefaultValue("false") boolean acceptRules,
-
-            @DefaultValue("30d") @DurationMin(hours = 1) @DurationMax(days = 3650)
-            Duration retention) {
+            @DefaultValue("30d") Duration retention) {
 
         /** Empty values count as unset. */
         public Store {
@@ -226,7 +191,7 @@ public record DispatchProperties(
      *
      * @param rolesClaim the claim with the role of a user, {@code dispatcher} or {@code viewer}; dots lead into nested objects
      */
-    public record Oidc(@DefaultValue("roles") @NotBlank String rolesClaim) {}
+    public record Oidc(@DefaultValue("roles") String rolesClaim) {}
 
     /**
      * Who may read metrics, details of the health and the SBOM if a password is set, besides users with a role.
@@ -235,13 +200,7 @@ public record DispatchProperties(
      * @param token programs that send it as a bearer token may
      */
     public record Monitoring(
-            @DefaultValue("false") boolean open,
-
-            @Nullable
-            @Pattern(
-                    regexp = "[!-~]{12,128}",
-                    message = "must have 12 to 128 printable ASCII characters, and no spaces")
-            String token) {
+            @DefaultValue("false") boolean open, @Nullable String token) {
 
         /** Empty values count as unset. */
         public Monitoring {

@@ -81,7 +81,7 @@ public final class ListenAddress {
     }
 
     private static StartRefusedException refused(DispatchProperties properties, String allowed) {
-        return new StartRefusedException("DISPATCH_BIND_ADDRESS=%s: %s".formatted(properties.bindAddress(), allowed));
+        return new InvalidSettingsException("dispatch.bind-address", properties.bindAddress(), allowed);
     }
 
     /** Briefly binds {@code port}, or any free port if it is 0. Returns the bound port, or empty if none could be bound. */

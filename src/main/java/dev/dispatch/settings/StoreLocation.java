@@ -26,8 +26,10 @@ public record StoreLocation(@Nullable String url, @Nullable Path file) {
             return Optional.empty();
         }
         if (!loopback) {
-            throw new StartRefusedException(
-                    "DISPATCH_STORE=sqlite: needs a loopback DISPATCH_BIND_ADDRESS, as all centers share a "
+            throw new InvalidSettingsException(
+                    "dispatch.store.type",
+                    "sqlite",
+                    "needs a loopback DISPATCH_BIND_ADDRESS, as all centers share a "
                             + "file; set DISPATCH_STORE_URL to a PostgreSQL database instead");
         }
         String cluster = properties.cluster().name().replaceAll("[^\\p{L}\\p{N}._-]", "_");

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.DispatchProperties.StoreType;
+import dev.dispatch.settings.ListenAddress;
 import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.settings.StoreLocation;
 import dev.dispatch.settings.TestSettings;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,28 @@ class StartFailureReporterTests {
                     dispatch.store.accept-rules=perhaps      | DISPATCH_STORE_ACCEPT_RULES=perhaps: must be true or false
                     dispatch.store.retention=1s              | DISPATCH_STORE_RETENTION=PT1S: must be longer than or equal to 1 hour
                     dispatch.store.url=jdbc:mysql://x        | DISPATCH_STORE_URL=***: must be a URL such as jdbc:postgresql://host:5432/database
+                    dispatch.port=-1                         | PORT=-1: must be greater than or equal to 0
+                    dispatch.bind-address=                   | DISPATCH_BIND_ADDRESS=: must not be blank
+                    dispatch.cluster.members=a,,b            | DISPATCH_CLUSTER_MEMBERS=: must not be blank
+                    dispatch.cluster.port=0                  | DISPATCH_CLUSTER_PORT=0: must be greater than or equal to 1
+                    dispatch.cluster.port=65536              | DISPATCH_CLUSTER_PORT=65536: must be less than or equal to 65535
+                    dispatch.cluster.backups=-1              | DISPATCH_CLUSTER_BACKUPS=-1: must be greater than or equal to 0
+                    dispatch.cluster.backups=7               | DISPATCH_CLUSTER_BACKUPS=7: must be less than or equal to 6
+                    dispatch.cluster.minimum-centers=0       | DISPATCH_CLUSTER_MINIMUM_CENTERS=0: must be greater than or equal to 1
+                    dispatch.cluster.minimum-centers=1001    | DISPATCH_CLUSTER_MINIMUM_CENTERS=1001: must be less than or equal to 1000
+                    dispatch.patrol.beat=9ms                 | DISPATCH_PATROL_BEAT=PT0.009S: must be longer than or equal to 10 millis
+                    dispatch.patrol.beat=1001ms              | DISPATCH_PATROL_BEAT=PT1.001S: must be shorter than or equal to 1 second
+                    dispatch.hero.turn-interval=49ms         | DISPATCH_HERO_TURN_INTERVAL=PT0.049S: must be longer than or equal to 50 millis
+                    dispatch.hero.turn-interval=25h          | DISPATCH_HERO_TURN_INTERVAL=PT25H: must be shorter than or equal to 24 hours
+                    dispatch.hero.rest-probability=-0.1      | DISPATCH_HERO_REST_PROBABILITY=-0.1: must be greater than or equal to 0
+                    dispatch.hero.rest-probability=NaN       | DISPATCH_HERO_REST_PROBABILITY=NaN: must be greater than or equal to 0; DISPATCH_HERO_REST_PROBABILITY=NaN: must be less than or equal to 1
+                    dispatch.hero.max-wound=1001             | DISPATCH_HERO_MAX_WOUND=1001: must be less than or equal to 1000
+                    dispatch.hero.max-recovery=-1            | DISPATCH_HERO_MAX_RECOVERY=-1: must be greater than or equal to 0
+                    dispatch.hero.max-recovery=1001          | DISPATCH_HERO_MAX_RECOVERY=1001: must be less than or equal to 1000
+                    dispatch.store.retention=3651d           | DISPATCH_STORE_RETENTION=PT87624H: must be shorter than or equal to 3650 days
+                    dispatch.oidc.roles-claim=               | DISPATCH_OIDC_ROLES_CLAIM=: must not be blank
+                    dispatch.monitoring.token=open sesame, now | DISPATCH_MONITORING_TOKEN=***: must have 12 to 128 printable ASCII characters, and no spaces
+                    dispatch.hero=Batman                     | DISPATCH_HERO: must not be set, as it is a group of settings
                     dispatch.password=sesame                 | DISPATCH_PASSWORD=***: must have 12 to 128 characters, and no control characters
                     dispatch.password=horse battery \uFFFD\uFFFD   | DISPATCH_PASSWORD=***: has characters that cannot be read in this locale; set LC_ALL=C.UTF-8
                     dispatch.city=Bl\uFFFD\uFFFDdhaven            | CITY_NAME=Bl\uFFFD\uFFFDdhaven: has characters that cannot be read in this locale; set LC_ALL=C.UTF-8
@@ -65,6 +90,37 @@ class StartFailureReporterTests {
         center.withPropertyValues(setting)
                 .run(context -> assertThat(StartFailureReporter.reason(context.getStartupFailure()))
                         .isEqualTo(line));
+    }
+
+    @Test
+    void cityHasAtMost64Characters() {
+        String city = "a".repeat(65);
+
+        center.withPropertyValues("dispatch.city=" + city)
+                .run(context -> assertThat(StartFailureReporter.reason(context.getStartupFailure()))
+                        .isEqualTo("CITY_NAME=" + city + ": size must be between 1 and 64"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "port, 0, 65535",
+        "cluster.port, 1, 65535",
+        "cluster.backups, 0, 6",
+        "cluster.minimum-centers, 1, 1000",
+        "cluster.failure-detection, 3s, 60999ms",
+        "patrol.beat, 10ms, 1s",
+        "hero.turn-interval, 50ms, 24h",
+        "hero.rest-probability, 0, 1",
+        "hero.win-probability, 0, 1",
+        "hero.max-wound, 0, 1000",
+        "hero.max-recovery, 0, 1000",
+        "store.retention, 1h, 3650d"
+    })
+    void limitsThemselvesAreAllowed(String setting, String least, String most) {
+        for (String value : List.of(least, most)) {
+            center.withPropertyValues("dispatch." + setting + "=" + value)
+                    .run(context -> assertThat(context).hasNotFailed());
+        }
     }
 
     @Test
@@ -131,6 +187,16 @@ class StartFailureReporterTests {
                     assertThat(store.type()).isEqualTo(type);
                     assertThat(store.url()).isEqualTo(url);
                 });
+    }
+
+    @Test
+    void laterChecksNameVariablesToo() {
+        DispatchProperties settings = TestSettings.of("dispatch.bind-address=0.0.0.0", "dispatch.store.type=sqlite");
+
+        assertThat(StartFailureReporter.reason(catchThrowable(() -> ListenAddress.requireUsable(settings))))
+                .startsWith("DISPATCH_BIND_ADDRESS=0.0.0.0: must be a loopback address");
+        assertThat(StartFailureReporter.reason(catchThrowable(() -> StoreLocation.of(settings))))
+                .startsWith("DISPATCH_STORE=sqlite: needs a loopback");
     }
 
     @Test

@@ -33,7 +33,7 @@ class ListenAddressTests {
     void addressBeyondLoopbackIsRefusedWithoutPassword() {
         assertRefused(
                 "dispatch.bind-address=0.0.0.0",
-                "DISPATCH_BIND_ADDRESS=0.0.0.0: must be a loopback address such as 127.0.0.1, unless DISPATCH_PASSWORD is set");
+                "dispatch.bind-address=0.0.0.0: must be a loopback address such as 127.0.0.1, unless DISPATCH_PASSWORD is set");
     }
 
     @Test
