@@ -1,13 +1,13 @@
 package dev.dispatch.worker;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.settings.DispatchProperties;
+import dev.dispatch.settings.InvalidSettingsException;
 import dev.dispatch.state.StateCodec;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -19,18 +19,22 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
-import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.MutablePropertySources;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -39,7 +43,14 @@ import tools.jackson.databind.json.JsonMapper;
 @ConditionalOnBean(Worker.class)
 class WorkersAutoConfiguration {
     private static final String STORE = "dispatch.store.type";
-    private static final String HAZELCAST_LOG = "logging.level.com.hazelcast";
+    private static final String HAZELCAST_LOGGER = "com.hazelcast";
+
+    /** The values of {@code dispatch.store.type} in an application. Other centers do not know the first. */
+    private enum StoreType {
+        APPLICATION,
+        SQLITE,
+        NONE
+    }
 
     @Bean
     WorkerEngine workerEngine(
@@ -48,46 +59,59 @@ class WorkersAutoConfiguration {
             ObjectProvider<MeterRegistry> meters) {
         LoggingSystem loggers =
                 logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader()));
-        if (application.getBeanNamesForType(HazelcastInstance.class).length == 0
-                && !application.getEnvironment().containsProperty(HAZELCAST_LOG)) {
-            // Hazelcast logs each connection to a lost center, and more that is expected, with stack traces
-            loggers.setLogLevel("com.hazelcast", LogLevel.OFF);
+        if (application.getBeanNamesForType(HazelcastInstance.class).length == 0) {
+            silenceHazelcast(loggers);
         }
+        StoreType store =
+                bind(application.getEnvironment(), STORE, StoreType.class).orElse(StoreType.NONE);
+        ConfigurableEnvironment environment = environment(application, store);
+        bind(environment, "dispatch", DispatchProperties.class); // refuses an invalid setting before anything starts
         AnnotationConfigApplicationContext center = new AnnotationConfigApplicationContext();
-        center.setEnvironment(environment(application));
+        center.setEnvironment(environment);
         center.registerBean(LoggingSystem.class, () -> loggers);
         center.registerBean(MeterRegistry.class, () -> meters.getIfAvailable(SimpleMeterRegistry::new));
         center.registerBean(CenterEvents.class, () -> new CenterEvents(application));
-        return new WorkerEngine(center, isStoredInApplication(application.getEnvironment()) ? application : null);
+        return new WorkerEngine(center, store == StoreType.APPLICATION ? application : null);
     }
 
-    /** Centers that are no part of an application do not know this value. */
-    private static boolean isStoredInApplication(Environment settings) {
-        String type = settings.getProperty(STORE, "none").toLowerCase(Locale.ROOT);
-        if (!Set.of("application", "sqlite", "none").contains(type)) {
-            throw new StartRefusedException("%s=%s: must be application, sqlite or none".formatted(STORE, type));
+    /** Hazelcast logs each connection to a lost center, and more that is expected, with stack traces. */
+    private static void silenceHazelcast(LoggingSystem loggers) {
+        // Not a property: the level can also come from a group of loggers or from logback.xml
+        LoggerConfiguration logger = loggers.getLoggerConfiguration(HAZELCAST_LOGGER);
+        if (logger == null || logger.getConfiguredLevel() == null) {
+            loggers.setLogLevel(HAZELCAST_LOGGER, LogLevel.OFF);
         }
-        return type.equals("application");
     }
 
-    /** The settings of the application. By default, only its own instances form a cluster. */
-    private static ConfigurableEnvironment environment(ConfigurableApplicationContext application) {
-        ConfigurableEnvironment settings = application.getEnvironment();
+    private static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
+        try {
+            return Binder.get(settings).bind(name, type);
+        } catch (BindException e) {
+            throw InvalidSettingsException.of(e);
+        }
+    }
+
+    /** The property sources of the application, in its order. */
+    private static ConfigurableEnvironment environment(ConfigurableApplicationContext application, StoreType store) {
+        // Not merge(): a new environment has system properties and variables of its own, which would come first
+        MutablePropertySources sources =
+                new MutablePropertySources(application.getEnvironment().getPropertySources());
+        sources.addFirst(
+                new MapPropertySource("dispatchStore", Map.of(STORE, store == StoreType.SQLITE ? "sqlite" : "none")));
+        sources.addLast(
+                new MapPropertySource("dispatchDefaults", Map.of("dispatch.cluster.name", clusterName(application))));
+        ConfigurableEnvironment environment = new AbstractEnvironment(sources) {};
+        ConfigurationPropertySources.attach(environment);
+        return environment;
+    }
+
+    /** By default, only the instances of one application form a cluster. */
+    private static String clusterName(ConfigurableApplicationContext application) {
+        String name = application.getEnvironment().getProperty("spring.application.name", "");
         BeanFactory beans = application.getBeanFactory();
         String packages =
                 AutoConfigurationPackages.has(beans) ? String.join(",", AutoConfigurationPackages.get(beans)) : "";
-        String name = settings.getProperty("spring.application.name", packages.isEmpty() ? "workers" : packages);
-        StandardEnvironment environment = new StandardEnvironment();
-        environment.merge(settings);
-        environment.getPropertySources().remove("configurationProperties"); // has only the sources of the application
-        environment
-                .getPropertySources()
-                .addLast(new MapPropertySource("dispatch", Map.of("dispatch.cluster.name", name, STORE, "none")));
-        if (isStoredInApplication(settings)) {
-            environment.getPropertySources().addFirst(new MapPropertySource("application", Map.of(STORE, "none")));
-        }
-        ConfigurationPropertySources.attach(environment);
-        return environment;
+        return !name.isBlank() ? name : packages.isEmpty() ? "workers" : packages;
     }
 
     @Bean
@@ -96,7 +120,8 @@ class WorkersAutoConfiguration {
     }
 
     private static void register(ConfigurableListableBeanFactory beans, BeanDefinitionRegistry registry) {
-        for (String kind : beans.getBeanNamesForType(Worker.class, true, false)) {
+        List<String> kinds = List.of(beans.getBeanNamesForType(Worker.class, true, false));
+        for (String kind : kinds) {
             ResolvableType state = beans.getMergedBeanDefinition(kind)
                     .getResolvableType()
                     .as(Worker.class)

@@ -1,6 +1,7 @@
 package dev.dispatch.worker;
 
 import dev.dispatch.settings.DispatchProperties;
+import java.util.Map;
 import java.util.Objects;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
@@ -11,6 +12,9 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.LifecycleProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.DefaultLifecycleProcessor;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** An application with the kind {@code devices} that reads its settings, but starts no member. */
@@ -21,7 +25,22 @@ class UnstartedApplication {
         return new SpringApplicationBuilder(UnstartedApplication.class)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
-                .properties("spring.config.name=none", "spring.main.banner-mode=off");
+                .properties(
+                        "spring.config.name=none",
+                        "spring.main.banner-mode=off",
+                        "logging.level.dev.dispatch.settings=warn");
+    }
+
+    static SpringApplicationBuilder builder(Map<String, Object> variables) {
+        return builder().environment(environment(variables));
+    }
+
+    /** Has these variables instead of those of the process. */
+    static ConfigurableEnvironment environment(Map<String, Object> variables) {
+        String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        StandardEnvironment environment = new StandardEnvironment();
+        environment.getPropertySources().replace(name, new SystemEnvironmentPropertySource(name, variables));
+        return environment;
     }
 
     /** The settings that the engine would start with. */
