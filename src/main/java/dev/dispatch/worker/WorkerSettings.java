@@ -1,21 +1,24 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.SettingNames;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.boot.convert.DurationUnit;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The settings of a kind, {@code dispatch.workers.<kind>.*}. They can differ between instances.
+ * The settings of a kind, {@code dispatch.workers.<kind>.*}. They can differ between instances. Durations are capped at 100 years.
  *
  * @param limit how many turns run at once at an instance
  * @param timeout after which a turn is interrupted, and counts as failed
@@ -40,30 +43,66 @@ record WorkerSettings(
         @DefaultValue("64KB") DataSize maxState,
         @DefaultValue("false") boolean virtualThreads,
         @DefaultValue("false") boolean awaitStore) {
-    /** Reads the settings of a kind, and refuses the start if one is unknown or not positive. */
+    /** As good as never, and far from an overflow when it is added to a time, even in nanoseconds. */
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    /** As good as no limit, and far from an overflow when waiting turns are added. */
+    private static final int MOST_TURNS = 1_000_000_000;
+
+    WorkerSettings {
+        limit = Math.min(limit, MOST_TURNS);
+        timeout = capped(timeout);
+        retryAfter = capped(retryAfter);
+        maxRetryAfter = capped(maxRetryAfter);
+    }
+
+    private static Duration capped(Duration duration) {
+        return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
+    }
+
+    /** Reads the settings of a kind, and refuses the start if one is unknown or invalid. */
     static WorkerSettings of(Binder settings, String kind) {
-        String prefix =
-                ConfigurationPropertyName.adapt("dispatch.workers." + kind, '.').toString();
-        WorkerSettings bound = settings.bindOrCreate(
-                prefix,
-                Bindable.of(WorkerSettings.class),
-                new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
-        Map.of(
-                        "limit", (long) bound.limit,
-                        "timeout", bound.timeout.toMillis(),
-                        "retry-after", bound.retryAfter.toMillis(),
-                        "max-retry-after", bound.maxRetryAfter.toMillis(),
-                        "max-state", bound.maxState.toBytes())
+        String prefix = SettingNames.ofKind(kind).toString();
+        WorkerSettings bound = bind(settings, prefix);
+        BiConsumer<String, String> refuse = (name, rule) -> {
+            String property = prefix + "." + name;
+            throw new InvalidSettingsException(
+                    property, settings.bind(property, String.class).get(), rule);
+        };
+        if (bound.limit < 1) {
+            refuse.accept("limit", "must be positive");
+        }
+        if (bound.maxState.toBytes() < 1) {
+            refuse.accept("max-state", "must be positive");
+        }
+        Map.of("timeout", bound.timeout, "retry-after", bound.retryAfter, "max-retry-after", bound.maxRetryAfter)
                 .forEach((name, value) -> {
-                    if (value < 1) {
-                        String setting = prefix + "." + name;
-                        throw new StartRefusedException("%s=%s: must be positive"
-                                .formatted(
-                                        setting,
-                                        settings.bind(setting, String.class).get()));
+                    if (value.compareTo(Duration.ofMillis(1)) < 0) {
+                        refuse.accept(name, "must be at least 1ms");
                     }
                 });
         return bound;
+    }
+
+    private static WorkerSettings bind(Binder settings, String prefix) {
+        try {
+            return settings.bindOrCreate(
+                    prefix,
+                    Bindable.of(WorkerSettings.class),
+                    new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+        } catch (BindException e) {
+            if (e.getCause() instanceof UnboundConfigurationPropertiesException unknown) {
+                throw new InvalidSettingsException(
+                        unknown.getUnboundProperties()
+                                .iterator()
+                                .next()
+                                .getName()
+                                .toString(),
+                        null,
+                        "is unknown; a kind has " + String.join(", ", SettingNames.of(WorkerSettings.class)));
+            }
+            throw InvalidSettingsException.of(e);
+        }
     }
 
     /** The pause after so many failed attempts. */

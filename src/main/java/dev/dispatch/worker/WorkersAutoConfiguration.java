@@ -3,6 +3,7 @@ package dev.dispatch.worker;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.InvalidSettingsException;
+import dev.dispatch.settings.UnknownSettings;
 import dev.dispatch.state.StateCodec;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -121,6 +122,7 @@ class WorkersAutoConfiguration {
 
     private static void register(ConfigurableListableBeanFactory beans, BeanDefinitionRegistry registry) {
         List<String> kinds = List.of(beans.getBeanNamesForType(Worker.class, true, false));
+        UnknownSettings.warnInApplication(beans.getBean(Environment.class), kinds, WorkerSettings.class);
         for (String kind : kinds) {
             ResolvableType state = beans.getMergedBeanDefinition(kind)
                     .getResolvableType()
