@@ -10,6 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
+import org.flywaydb.core.api.configuration.FluentConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -56,8 +57,7 @@ class Database {
      * until the connection is back in the pool.
      */
     private <T> T run(String begin, Function<JdbcTemplate, T> statements) {
-        try (Connection connection = dataSource.getConnection()) {
-            JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+        return query(jdbc -> {
             jdbc.execute(begin);
             try {
                 T result = statements.apply(jdbc);
@@ -71,13 +71,38 @@ class Database {
                 }
                 throw failure;
             }
+        });
+    }
+
+    /** Runs statements on one connection, without the two round trips of a transaction. */
+    <T> T query(Function<JdbcTemplate, T> statements) {
+        try (Connection connection = dataSource.getConnection();
+                AutoCommit autoCommit = new AutoCommit(connection, connection.getAutoCommit())) {
+            autoCommit.enable();
+            return statements.apply(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
         } catch (SQLException | RuntimeException e) {
             throw explain(e);
         }
     }
 
+    /** The pool of an application may have auto-commit off, and gets its connection back in that mode. */
+    private record AutoCommit(Connection connection, boolean wasOn) implements AutoCloseable {
+        void enable() throws SQLException {
+            if (!wasOn) {
+                connection.setAutoCommit(true);
+            }
+        }
+
+        @Override
+        public void close() throws SQLException {
+            if (!wasOn) {
+                connection.setAutoCommit(false);
+            }
+        }
+    }
+
     /** A {@link StoreException} if the failure comes from the database, to which new connections are made then. */
-    RuntimeException explain(Exception failure) {
+    private RuntimeException explain(Exception failure) {
         SQLException cause = null;
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof SQLException sql) {
@@ -164,21 +189,21 @@ class Database {
      * moment.
      */
     void migrate(String folder, String history) {
-        Flyway flyway = Flyway.configure()
-                .dataSource(dataSource)
+        FluentConfiguration flyway = Flyway.configure()
                 .locations("classpath:dispatch/db/%s/%s"
                         .formatted(folder, dialect.name().toLowerCase(Locale.ROOT)))
                 .table(history)
                 .baselineOnMigrate(!history.startsWith("flyway")) // beside the tables of an application
-                .baselineVersion("0")
-                .load();
+                .baselineVersion("0");
         for (int attempt = 1; ; attempt++) {
             try {
-                dialect.prepare(new JdbcTemplate(dataSource), place);
-                flyway.migrate();
+                query(jdbc -> {
+                    dialect.prepare(jdbc, place);
+                    // Flyway would take a second connection, which a small pool lacks
+                    return flyway.dataSource(jdbc.getDataSource()).load().migrate();
+                });
                 return;
-            } catch (RuntimeException e) {
-                RuntimeException failure = explain(e);
+            } catch (RuntimeException failure) {
                 if (attempt == TRIES || (failure instanceof StoreException store && store.isPermanent())) {
                     throw failure;
                 }

@@ -72,7 +72,8 @@ enum Dialect {
         }
     },
 
-    POSTGRESQL("BEGIN", "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()") {
+    // At a stricter level, which a pool or database can have as its default, two saves of one row would fail
+    POSTGRESQL("BEGIN ISOLATION LEVEL READ COMMITTED", "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()") {
         @Override
         void prepare(JdbcTemplate jdbc, String place) {
             String encoding = String.valueOf(jdbc.queryForObject("SHOW server_encoding", String.class));

@@ -112,6 +112,11 @@ final class PostgresqlServer {
         new JdbcTemplate(new DriverManagerDataSource(url, USER, PASSWORD)).execute(sql);
     }
 
+    /** All that the server has logged. */
+    String log() {
+        return contentOf(folder.resolve("log").toFile());
+    }
+
     String url(String database) {
         return "jdbc:postgresql://127.0.0.1:%d/%s".formatted(port, database);
     }

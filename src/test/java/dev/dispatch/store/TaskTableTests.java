@@ -53,7 +53,7 @@ class TaskTableTests {
         pool.close();
     }
 
-    private static WorkerSnapshot worker(
+    static WorkerSnapshot worker(
             String name, long version, String state, Task.@Nullable Failure failure, long endedAt) {
         Task task = new Task(
                 state.getBytes(StandardCharsets.UTF_8),
