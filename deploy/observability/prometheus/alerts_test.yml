@@ -205,3 +205,28 @@ tests:
           - exp_labels: {job: shop, kind: mails}
             exp_annotations:
               summary: Turns of mails are up to 30s late
+
+  - name: the store of one instance of an application falls behind, as does that of a center
+    interval: 10s
+    input_series:
+      - series: dispatch_store_safe{job="shop", instance="a"}
+        values: 1x5 0x10 1x10
+      - series: dispatch_workers_running{job="shop", instance="a", kind="mails"}
+        values: 0x27
+      - series: dispatch_store_safe{job="shop", instance="b"}
+        values: 1x27
+      - series: dispatch_workers_running{job="shop", instance="b", kind="mails"}
+        values: 0x27
+      - series: dispatch_store_safe{job="dispatch", instance="c"}
+        values: 0x27
+    alert_rule_test:
+      - alertname: WorkersNotStored
+        eval_time: 80s
+      - alertname: WorkersNotStored
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {job: shop}
+            exp_annotations:
+              summary: The store of shop does not keep up; changes of workers are lost if all instances stop
+      - alertname: WorkersNotStored
+        eval_time: 4m

@@ -34,7 +34,9 @@ class ObservabilityTests {
     /** An alert on an unknown metric would never fire. */
     @Test
     void alertsUseExistingMetrics() {
-        assertThat(rules().map(rule -> rule.text("expr"))).isNotEmpty().allSatisfy(this::knowsAllIn);
+        assertThat(rules("alerts.yml").map(rule -> rule.text("expr")))
+                .isNotEmpty()
+                .allSatisfy(this::knowsAllIn);
     }
 
     @Test
@@ -72,7 +74,8 @@ class ObservabilityTests {
     void everyAlertHasAUnitTest() throws IOException {
         String tests = Files.readString(FOLDER.resolve("prometheus/alerts_test.yml"));
 
-        assertThat(rules().map(rule -> rule.text("alert")))
+        assertThat(Stream.concat(rules("alerts.yml"), rules("worker-alerts.yml"))
+                        .map(rule -> rule.text("alert")))
                 .isNotEmpty()
                 .allSatisfy(name -> assertThat(tests).contains("alertname: " + name + "\n"));
     }
@@ -85,8 +88,8 @@ class ObservabilityTests {
         return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
     }
 
-    private static Stream<Manifest> rules() {
-        return Manifest.in(FOLDER.resolve("prometheus/alerts.yml")).stream()
+    private static Stream<Manifest> rules(String name) {
+        return Manifest.in(FOLDER.resolve("prometheus").resolve(name)).stream()
                 .flatMap(file -> file.each("groups").stream())
                 .flatMap(group -> group.each("rules").stream());
     }
