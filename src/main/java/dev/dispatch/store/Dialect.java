@@ -15,7 +15,7 @@ import org.sqlite.SQLiteErrorCode;
 /** How SQLite and PostgreSQL differ. */
 enum Dialect {
     // Locks the file at once, so that a transaction never fails halfway because another center writes
-    SQLITE("BEGIN IMMEDIATE", "SELECT name FROM sqlite_master WHERE type = 'table'") {
+    SQLITE("BEGIN IMMEDIATE", "SELECT name FROM sqlite_master WHERE type = 'table'", "") {
         @Override
         Optional<String> defect(JdbcTemplate jdbc) {
             return jdbc.queryForList("PRAGMA quick_check(1)", String.class).stream()
@@ -73,7 +73,10 @@ enum Dialect {
     },
 
     // At a stricter level, which a pool or database can have as its default, two saves of one row would fail
-    POSTGRESQL("BEGIN ISOLATION LEVEL READ COMMITTED", "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()") {
+    POSTGRESQL(
+            "BEGIN ISOLATION LEVEL READ COMMITTED",
+            "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()",
+            "FOR UPDATE SKIP LOCKED") {
         @Override
         void prepare(JdbcTemplate jdbc, String place) {
             String encoding = String.valueOf(jdbc.queryForObject("SHOW server_encoding", String.class));
@@ -150,9 +153,13 @@ enum Dialect {
     /** Selects the names of all tables. */
     final String selectTables;
 
-    Dialect(String beginWrite, String selectTables) {
+    /** Ends a query that locks its rows and leaves out those of other transactions, so that it cannot deadlock. */
+    final String skipLocked;
+
+    Dialect(String beginWrite, String selectTables, String skipLocked) {
         this.beginWrite = beginWrite;
         this.selectTables = selectTables;
+        this.skipLocked = skipLocked;
     }
 
     /** Checks the whole database, and returns the first defect. */

@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
 @Component
 public class StoreStatus {
     /** Shorter troubles are normal, such as a restart of the database, or the time to save a huge batch. */
-    private static final Duration TOLERANCE = Duration.ofSeconds(30);
+    static final Duration TOLERANCE = Duration.ofSeconds(30);
 
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
@@ -28,6 +28,7 @@ public class StoreStatus {
     private volatile long unsaved;
     private volatile int rejected;
     private volatile long unsavedSince = Long.MIN_VALUE;
+    private volatile long keptUpAt = Long.MIN_VALUE;
     private volatile @Nullable String failure;
     private volatile long failingSince;
 
@@ -58,9 +59,12 @@ public class StoreStatus {
     }
 
     boolean isSafe(long now) {
-        long since = unsavedSince;
-        boolean behind = since != Long.MIN_VALUE && now - since > TOLERANCE.toNanos();
+        boolean behind = isLongAgo(unsavedSince, now) || isLongAgo(keptUpAt, now);
         return !behind && rejected == 0 && (failure == null || now - failingSince <= TOLERANCE.toNanos());
+    }
+
+    private static boolean isLongAgo(long time, long now) {
+        return time != Long.MIN_VALUE && now - time > TOLERANCE.toNanos();
     }
 
     /** The number of changes that are not saved yet, with the heroes that the store rejects. */
@@ -98,6 +102,11 @@ public class StoreStatus {
                 + rosters.values().stream().mapToLong(UnsavedChanges::waiting).sum();
         rejected = rejectedHeroes;
         unsavedSince = next.values().stream().mapToLong(Mark::at).min().orElse(Long.MIN_VALUE);
+    }
+
+    /** From the first call on, the store is behind unless the next one follows in time: a thread that hangs reports nothing else. */
+    void keptUp(long now) {
+        keptUpAt = now;
     }
 
     void succeeded() {

@@ -1,30 +1,22 @@
 package dev.dispatch.store;
 
-import static dev.dispatch.store.RosterStore.await;
-
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.cluster.TaskFailures;
 import dev.dispatch.registry.Rosters;
-import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Roster.UnsavedChanges;
 import dev.dispatch.roster.Tasks;
-import dev.dispatch.roster.WorkerSnapshot;
 import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.StartRefusedException;
 import dev.dispatch.settings.StoreLocation;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +33,7 @@ public final class TaskStore {
     private static final long PAUSE_MILLIS = 400;
     private static final long PAUSE_IF_AWAITED_MILLIS = 20;
     private static final long BACKOFF_MILLIS = 1_000;
+    private static final long POLL_MILLIS = 5;
     private static final long CLEANUP_MILLIS = 600_000;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(15);
     private static final Logger log = LoggerFactory.getLogger(TaskStore.class);
@@ -50,17 +43,28 @@ public final class TaskStore {
     private final StoreStatus status;
     private final ErrorHandler failures;
     private final Thread thread = new Thread(this::run, "worker-store");
-    private Map<String, Rosters> kinds = Map.of();
+    private TaskRosters rosters;
     private long pauseMillis = PAUSE_MILLIS;
     private long cleanedAt;
     private boolean isOpen;
+    private boolean hasCheckedKinds;
     private volatile boolean isStopping;
 
+    // By System.nanoTime
+    private volatile long progressAt;
+    /** The rosters that this instance owned at this time are loaded. */
+    private volatile long loadedAsOf = System.nanoTime();
+
     private TaskStore(TaskTable table, Runnable disconnect, TaskFailures failures) {
+        this(table, disconnect, new StoreStatus(failures.registry()), failures.of("store"));
+    }
+
+    TaskStore(TaskTable table, Runnable disconnect, StoreStatus status, ErrorHandler failures) {
         this.table = table;
+        this.rosters = new TaskRosters(Map.of(), table, this::recordProgress);
         this.disconnect = disconnect;
-        this.status = new StoreStatus(failures.registry());
-        this.failures = failures.of("store");
+        this.status = status;
+        this.failures = failures;
         thread.setDaemon(true);
     }
 
@@ -119,15 +123,54 @@ public final class TaskStore {
         };
     }
 
+    /** The states of up to 20 living workers of a kind; none if the database does not answer. Must be called before {@link #start}. */
+    public List<byte[]> sample(String kind) {
+        try {
+            return status.failure() == null ? table.sample(kind) : List.of();
+        } catch (StoreException e) {
+            status.failed(String.valueOf(e.getMessage()));
+            return List.of();
+        }
+    }
+
     /**
      * Begins to load and save the workers of these kinds.
      *
      * @param isAwaited whether turns or callers wait for the store
      */
-    public void start(Map<String, Rosters> rosters, boolean isAwaited) {
-        kinds = rosters;
+    public void start(Map<String, Rosters> kinds, boolean isAwaited) {
+        rosters = new TaskRosters(kinds, table, this::recordProgress);
         pauseMillis = isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+        recordProgress();
+        status.keptUp(System.nanoTime());
         thread.start();
+    }
+
+    private void recordProgress() {
+        progressAt = System.nanoTime();
+    }
+
+    /**
+     * Blocks until the rosters that this instance owns are loaded. Returns earlier if the store fails, stops, or makes no progress for 30 s, or
+     * if this thread is interrupted.
+     */
+    public void awaitLoaded() {
+        long start = System.nanoTime();
+        if (rosters.own().isEmpty()) {
+            return;
+        }
+        LockSupport.unpark(thread);
+        while (loadedAsOf - start < 0
+                && isProgressing()
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+    }
+
+    private boolean isProgressing() {
+        return status.failure() == null
+                && !isStopping
+                && System.nanoTime() - progressAt < StoreStatus.TOLERANCE.toNanos();
     }
 
     /** Saves the rest, and disconnects. Turns must have ended. */
@@ -153,13 +196,12 @@ public final class TaskStore {
             boolean isLast = isStopping;
             long pause = BACKOFF_MILLIS;
             try {
-                if (!isOpen) {
-                    open();
-                }
                 boolean hasMore = loadAndSave();
                 status.succeeded();
+                status.keptUp(System.nanoTime());
+                recordProgress();
                 if (isLast && !hasMore) {
-                    kinds.forEach(this::saveRest);
+                    rosters.saveRest();
                     return;
                 }
                 pause = hasMore ? 0 : pauseMillis;
@@ -177,95 +219,38 @@ public final class TaskStore {
         if (status.failure() != null) {
             table.open();
         }
-        if (cleanedAt == 0) {
+        if (!hasCheckedKinds) {
             table.kinds().stream()
-                    .filter(kind -> !kinds.containsKey(kind))
+                    .filter(kind -> !rosters.hasKind(kind))
                     .forEach(kind -> log.warn(
                             "{} has workers of {}, but this application has no such Worker bean; they wait",
                             table.place,
                             kind));
+            hasCheckedKinds = true;
         }
         isOpen = true;
     }
 
     /** Returns whether there is more to save. */
     private boolean loadAndSave() {
-        long now = System.currentTimeMillis();
-        Map<String, UnsavedChanges> all = new HashMap<>();
-        List<BooleanSupplier> saves = new ArrayList<>();
-        kinds.forEach((kind, rosters) -> {
-            Set<Integer> own = rosters.own();
-            Map<Integer, UnsavedChanges> unsaved = await(rosters.findUnsaved(own, 0));
-            for (int key : own) {
-                UnsavedChanges changes = unsaved.get(key);
-                if (changes == null) {
-                    await(rosters.load(key, table.load(kind, key, now)));
-                } else if (changes.incomplete() || changes.waiting() > 0) {
-                    all.put(kind + "/" + key, changes);
-                    saves.add(() -> changes.incomplete() ? saveCopy(kind, rosters, key) : save(kind, rosters, key));
-                }
-            }
-        });
-        status.report(all, 0, System.nanoTime());
-        boolean hasMore = false;
-        for (BooleanSupplier save : saves) {
-            hasMore |= save.getAsBoolean();
+        long start = System.nanoTime();
+        Set<RosterId> own = rosters.own();
+        Map<RosterId, UnsavedChanges> unsaved = rosters.findUnsaved(own, 0);
+        status.report(unsaved, 0, start);
+        if (!isOpen) {
+            open();
         }
-        if (Math.abs(now - cleanedAt) > CLEANUP_MILLIS) {
-            kinds.forEach((kind, rosters) -> rosters.own().forEach(key -> table.deleteEnded(kind, key, now)));
+        if (!isStopping) {
+            Set<RosterId> missing = new HashSet<>(own);
+            missing.removeAll(unsaved.keySet());
+            rosters.load(missing, () -> isStopping);
+            loadedAsOf = start;
+        }
+        boolean hasMore = rosters.saveNext(unsaved);
+        long now = System.currentTimeMillis();
+        if (!isStopping && Math.abs(now - cleanedAt) > CLEANUP_MILLIS && !table.deleteEnded(own, now)) {
             cleanedAt = now;
         }
         return hasMore;
-    }
-
-    /** Also saves what this instance has changed at others: those that stop at the same time may have saved their rest already. */
-    private void saveRest(String kind, Rosters rosters) {
-        rosters.own().forEach(key -> saveCopy(kind, rosters, key));
-        await(rosters.findUnsaved(rosters.all(), TaskTable.BATCH_SIZE))
-                .forEach((key, changes) -> table.save(kind, key, changes.workers()));
-    }
-
-    /** In the store an end is final, so no crash may take it back. A command that changes nothing reaches the backups after it. */
-    private static void awaitBackupsOfEnds(Rosters rosters, int key, UnsavedChanges changes) {
-        if (!changes.workers().stream().allMatch(WorkerSnapshot::lives)) {
-            await(rosters.markSaved(key, 0, false));
-        }
-    }
-
-    /** Saves the next changes of a roster, and returns whether more can follow at once. */
-    private boolean save(String kind, Rosters rosters, int key) {
-        UnsavedChanges changes =
-                await(rosters.findUnsaved(Set.of(key), TaskTable.BATCH_SIZE)).get(key);
-        if (changes == null) {
-            return false;
-        }
-        awaitBackupsOfEnds(rosters, key, changes);
-        table.save(kind, key, changes.workers());
-        return Boolean.TRUE.equals(await(rosters.markSaved(key, changes.upTo(), false)))
-                && changes.upTo() < changes.end();
-    }
-
-    /** Saves all that the store may lack of a roster, also turns that the roster does not list. Returns false: no more follows. */
-    private boolean saveCopy(String kind, Rosters rosters, int key) {
-        long now = System.currentTimeMillis();
-        Roster roster = rosters.copy(key);
-        if (roster != null) {
-            UnsavedChanges changes = roster.unsaved(Integer.MAX_VALUE);
-            awaitBackupsOfEnds(rosters, key, changes);
-            List<WorkerSnapshot> living = roster.living();
-            Stream<WorkerSnapshot> unlisted = living.stream()
-                    .filter(worker ->
-                            changes.incomplete() || worker.nextTurnAt() <= now + 2 * Tasks.MERGED_TURNS_MILLIS);
-            table.save(
-                    kind,
-                    key,
-                    Stream.concat(unlisted, changes.workers().stream()).toList());
-            if (changes.overflowed()) {
-                table.endMissing(
-                        kind, key, living.stream().map(WorkerSnapshot::name).collect(Collectors.toSet()), now);
-            }
-            await(rosters.markSaved(key, changes.end(), changes.incomplete()));
-        }
-        return false;
     }
 }

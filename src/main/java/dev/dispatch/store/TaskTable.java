@@ -2,27 +2,39 @@ package dev.dispatch.store;
 
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
-import dev.dispatch.roster.Task.Deadline;
 import dev.dispatch.roster.Tombstone;
 import dev.dispatch.roster.WorkerSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. */
+/** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
 final class TaskTable extends Database implements Dialect.Upsert {
     /** Older ends are not loaded: no late command or merge needs them. */
     private static final long ENDS_MILLIS = 3_600_000;
 
-    /** Bounds the memory of a statement to 32 MB with the largest states. */
-    static final int BATCH_SIZE = 500;
+    // The size of a batch, as far as the largest state allows
+    private static final int BATCH_BYTES = 32 << 20;
+    private static final int MIN_BATCH = 500;
+    private static final int MAX_BATCH = 5_000;
+
+    /** A larger deletion would keep other instances from writing to SQLite for too long. */
+    private static final int MAX_DELETED = 50_000;
+
+    private static final int SAMPLE_SIZE = 20;
 
     /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
     private static final long POSITIONS_PER_MILLI = 1_000;
@@ -44,7 +56,23 @@ final class TaskTable extends Database implements Dialect.Upsert {
             "failing_since",
             "failed_at",
             "failure",
-            "ended_at");
+            "ended_at",
+            "schedule",
+            "planned_at",
+            "edit",
+            "exact_state");
+
+    /**
+     * The rows after a key, with a plan that walks the primary key. With any other condition, or with statistics that call the kind rare,
+     * PostgreSQL may sort all remaining rows for each page. The subquery hides the kind from these statistics.
+     */
+    private static final String PAGE = "SELECT " + String.join(", ", COLUMNS)
+            + " FROM dispatch_workers WHERE (kind, roster, name) > ((SELECT ?), ?, ?) ORDER BY kind, roster, name LIMIT ";
+
+    private record Row(RosterId roster, WorkerSnapshot worker) {}
+
+    /** In bytes, of all that were loaded or saved. */
+    private int largestState;
 
     TaskTable(DataSource dataSource, Dialect dialect, String place) {
         super(dataSource, dialect, place, "");
@@ -57,8 +85,26 @@ final class TaskTable extends Database implements Dialect.Upsert {
 
     /** The kinds that have living workers. */
     List<String> kinds() {
-        return read(jdbc ->
+        return query(jdbc ->
                 jdbc.queryForList("SELECT DISTINCT kind FROM dispatch_workers WHERE ended_at IS NULL", String.class));
+    }
+
+    /** The states of some living workers of a kind. */
+    List<byte[]> sample(String kind) {
+        return query(jdbc -> jdbc.query(
+                "SELECT state, exact_state FROM dispatch_workers WHERE kind = ? AND ended_at IS NULL ORDER BY roster, name LIMIT "
+                        + SAMPLE_SIZE,
+                (row, index) -> state(row),
+                kind));
+    }
+
+    /** How many rows to read or write at once. */
+    int batchSize() {
+        return largestState == 0 ? MIN_BATCH : Math.max(MIN_BATCH, Math.min(MAX_BATCH, BATCH_BYTES / largestState));
+    }
+
+    private void measure(WorkerSnapshot worker) {
+        largestState = Math.max(largestState, ((Task) worker.state()).state().length);
     }
 
     @Override
@@ -81,16 +127,20 @@ final class TaskTable extends Database implements Dialect.Upsert {
     }
 
     /** Saves the last of these workers of each name. Late and repeated calls are harmless. */
-    void save(String kind, int roster, List<WorkerSnapshot> workers) {
-        Map<String, WorkerSnapshot> latest = new TreeMap<>(); // in one order, so that two centers cannot deadlock
-        workers.forEach(worker ->
-                latest.merge(worker.name(), worker, (old, next) -> next.enlistedAt() < old.enlistedAt() ? old : next));
-        List<WorkerSnapshot> distinct = List.copyOf(latest.values());
-        for (int from = 0; from < distinct.size(); from += BATCH_SIZE) {
-            List<@Nullable Object[]> rows =
-                    distinct.subList(from, Math.min(distinct.size(), from + BATCH_SIZE)).stream()
-                            .map(worker -> row(kind, roster, worker))
-                            .toList();
+    void save(Map<RosterId, List<WorkerSnapshot>> rosters) {
+        List<Row> distinct = new ArrayList<>(); // in one order, so that two instances cannot deadlock
+        new TreeMap<>(rosters).forEach((roster, workers) -> {
+            Map<String, WorkerSnapshot> latest = new TreeMap<>();
+            workers.forEach(worker -> latest.merge(
+                    worker.name(), worker, (old, next) -> next.enlistedAt() < old.enlistedAt() ? old : next));
+            latest.values().forEach(worker -> distinct.add(new Row(roster, worker)));
+        });
+        distinct.forEach(row -> measure(row.worker()));
+        int size = batchSize();
+        for (int from = 0; from < distinct.size(); from += size) {
+            List<@Nullable Object[]> rows = distinct.subList(from, Math.min(distinct.size(), from + size)).stream()
+                    .map(row -> values(row.roster(), row.worker()))
+                    .toList();
             write(jdbc -> {
                 dialect.save(jdbc, this, rows);
                 return rows;
@@ -98,14 +148,16 @@ final class TaskTable extends Database implements Dialect.Upsert {
         }
     }
 
-    private static @Nullable Object[] row(String kind, int roster, WorkerSnapshot worker) {
+    private static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
         Task task = (Task) worker.state();
         Task.Failure failure = task.failure();
+        String exact = new String(task.state(), StandardCharsets.UTF_8);
+        String state = QueryableJson.of(exact);
         return new @Nullable Object[] {
-            kind,
-            roster,
+            roster.kind(),
+            roster.key(),
             worker.name(),
-            new String(task.state(), StandardCharsets.UTF_8),
+            state,
             worker.enlistedAt(),
             worker.turns(),
             worker.nextTurnAt() == Roster.NEVER ? null : worker.nextTurnAt(),
@@ -117,34 +169,85 @@ final class TaskTable extends Database implements Dialect.Upsert {
             failure == null ? null : failure.dueAt(),
             failure == null ? null : failure.since(),
             failure == null ? null : failure.at(),
-            failure == null ? null : failure.message(),
-            worker.lives() ? null : worker.endedAt()
+            failure == null ? null : failure.message().replace('\0', QueryableJson.REPLACEMENT),
+            worker.lives() ? null : worker.endedAt(),
+            task.schedule(),
+            task.plannedAt() == Roster.NEVER ? null : task.plannedAt(),
+            task.edit(),
+            state.equals(exact) ? null : exact
         };
     }
 
-    /** Builds a roster of the workers that live, and of those that ended within the last hour. */
-    Roster load(String kind, int roster, long now) {
-        Roster loaded = Roster.stored(Task.TYPE, now * POSITIONS_PER_MILLI);
-        List<WorkerSnapshot> page = List.of();
-        do {
-            String last = page.isEmpty() ? "" : page.get(page.size() - 1).name();
-            page = read(jdbc -> load(jdbc, kind, roster, last, now - ENDS_MILLIS));
-            page.forEach(loaded::restore);
-        } while (page.size() == BATCH_SIZE);
-        return loaded;
+    /**
+     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
+     * page of other rosters after each of these.
+     *
+     * @param receiver gets the rosters that each page completes, and returns whether to go on
+     */
+    void load(Set<RosterId> rosters, long now, Predicate<Map<RosterId, Roster>> receiver) {
+        NavigableMap<RosterId, Roster> rest = new TreeMap<>();
+        rosters.forEach(id -> rest.put(id, Roster.stored(Task.TYPE, now * POSITIONS_PER_MILLI)));
+        String after = "";
+        while (!rest.isEmpty()) {
+            int size = batchSize();
+            List<Row> page = page(rest.firstKey(), after, size);
+            for (Row row : page) {
+                Roster roster = rest.get(row.roster());
+                if (roster != null && (row.worker().lives() || row.worker().endedAt() >= now - ENDS_MILLIS)) {
+                    roster.restore(row.worker());
+                }
+            }
+            Row last = page.size() < size ? null : page.get(size - 1);
+            after = last != null && rest.containsKey(last.roster())
+                    ? last.worker().name()
+                    : "";
+            Map<RosterId, Roster> complete = last == null ? rest : rest.headMap(last.roster());
+            if (!receiver.test(Map.copyOf(complete))) {
+                return;
+            }
+            complete.clear();
+        }
     }
 
-    private static List<WorkerSnapshot> load(JdbcTemplate jdbc, String kind, int roster, String last, long endedAfter) {
-        return jdbc.query(
-                "SELECT " + String.join(", ", COLUMNS)
-                        + " FROM dispatch_workers WHERE kind = ? AND roster = ? AND name > ? "
-                        + "AND (ended_at IS NULL OR ended_at >= ?) ORDER BY name LIMIT ?",
-                (row, index) -> read(row),
-                kind,
-                roster,
-                last,
-                endedAfter,
-                BATCH_SIZE);
+    /** Reads the rows after a name. */
+    private List<Row> page(RosterId first, String after, int size) {
+        List<Row> unqueryable = new ArrayList<>();
+        RowMapper<Row> reader = (result, index) -> {
+            Row row = new Row(new RosterId(result.getString("kind"), result.getInt("roster")), read(result));
+            measure(row.worker());
+            String state = result.getString("state");
+            if (!QueryableJson.of(state).equals(state)) {
+                unqueryable.add(row);
+            }
+            return row;
+        };
+        List<Row> page = query(jdbc -> jdbc.query(PAGE + size, reader, first.kind(), first.key(), after));
+        if (!unqueryable.isEmpty()) {
+            makeQueryable(unqueryable);
+        }
+        return page;
+    }
+
+    /** Rewrites states that {@code jsonb} refuses, which an earlier version has saved, unless they have changed meanwhile. */
+    private void makeQueryable(List<Row> rows) {
+        List<Object[]> updates = rows.stream()
+                .sorted(Comparator.comparing(Row::roster)
+                        .thenComparing(row -> row.worker().name())) // as in a save
+                .map(row -> {
+                    String exact = new String(((Task) row.worker().state()).state(), StandardCharsets.UTF_8);
+                    RosterId roster = row.roster();
+                    return new Object[] {
+                        QueryableJson.of(exact),
+                        roster.kind(),
+                        roster.key(),
+                        row.worker().name(),
+                        exact
+                    };
+                })
+                .toList();
+        write(jdbc -> jdbc.batchUpdate(
+                "UPDATE dispatch_workers SET exact_state = state, state = ? WHERE kind = ? AND roster = ? AND name = ? AND state = ?",
+                updates));
     }
 
     private static WorkerSnapshot read(ResultSet row) throws SQLException {
@@ -161,7 +264,7 @@ final class TaskTable extends Database implements Dialect.Upsert {
         return new WorkerSnapshot(
                 row.getString("name"),
                 new Task(
-                        row.getString("state").getBytes(StandardCharsets.UTF_8),
+                        state(row),
                         row.getLong("version"),
                         time(row, "last_turn_at", Task.NO_TURN),
                         row.getInt("took_millis"),
@@ -170,14 +273,22 @@ final class TaskTable extends Database implements Dialect.Upsert {
                         0,
                         failure,
                         null,
-                        Deadline.UNKNOWN,
-                        Roster.NEVER,
-                        0),
+                        row.getLong("schedule"),
+                        time(row, "planned_at", Roster.NEVER),
+                        row.getInt("edit")),
                 row.getLong("enlisted_at"),
                 row.getInt("turn"),
                 time(row, "next_turn_at", Roster.NEVER),
                 endedAt,
                 endedAt == 0 ? null : Tombstone.Cause.TERMINATED);
+    }
+
+    /** The original counts only while it corresponds to {@code state}, which a person or an earlier version may have changed. */
+    private static byte[] state(ResultSet row) throws SQLException {
+        String state = row.getString("state");
+        String exact = row.getString("exact_state");
+        return (exact != null && QueryableJson.of(exact).equals(state) ? exact : state)
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private static long time(ResultSet row, String column, long none) throws SQLException {
@@ -186,23 +297,40 @@ final class TaskTable extends Database implements Dialect.Upsert {
     }
 
     /** Ends the workers that live in the store, but not in the cluster. */
-    void endMissing(String kind, int roster, Set<String> living, long endedAt) {
-        String where = " FROM dispatch_workers WHERE kind = ? AND roster = ? AND ended_at IS NULL AND enlisted_at < ?";
-        List<Object[]> ended = read(jdbc ->
-                        jdbc.queryForList("SELECT name" + where, String.class, kind, roster, endedAt).stream())
+    void endMissing(RosterId roster, Set<String> living, long endedAt) {
+        String where = " WHERE kind = ? AND roster = ? AND ended_at IS NULL AND enlisted_at < ?";
+        List<Object[]> ended = query(jdbc -> jdbc.queryForList(
+                        "SELECT name FROM dispatch_workers" + where,
+                        String.class,
+                        roster.kind(),
+                        roster.key(),
+                        endedAt))
+                .stream()
                 .filter(name -> !living.contains(name))
-                .map(name -> new Object[] {endedAt, kind, roster, name})
+                .sorted() // as in a save
+                .map(name -> new Object[] {endedAt, roster.kind(), roster.key(), endedAt, name})
                 .toList();
-        write(jdbc -> jdbc.batchUpdate(
-                "UPDATE dispatch_workers SET ended_at = ? WHERE kind = ? AND roster = ? AND name = ?", ended));
+        write(jdbc -> jdbc.batchUpdate("UPDATE dispatch_workers SET ended_at = ?" + where + " AND name = ?", ended));
     }
 
-    /** Deletes the rows of workers that ended more than an hour ago. */
-    void deleteEnded(String kind, int roster, long now) {
-        write(jdbc -> jdbc.update(
-                "DELETE FROM dispatch_workers WHERE kind = ? AND roster = ? AND ended_at < ?",
-                kind,
-                roster,
-                now - ENDS_MILLIS));
+    /**
+     * Deletes rows of workers that ended more than an hour ago, and returns whether more may be left.
+     *
+     * @param rosters have the same keys in each kind
+     */
+    boolean deleteEnded(Set<RosterId> rosters, long now) {
+        if (rosters.isEmpty()) {
+            return false;
+        }
+        String delete = """
+                DELETE FROM dispatch_workers WHERE (kind, roster, name) IN (SELECT kind, roster, name FROM dispatch_workers \
+                WHERE kind IN (:kinds) AND roster IN (:keys) AND ended_at < :time LIMIT %d %s)""".formatted(MAX_DELETED, dialect.skipLocked);
+        int deleted = write(jdbc -> JdbcClient.create(jdbc)
+                .sql(delete)
+                .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
+                .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
+                .param("time", now - ENDS_MILLIS)
+                .update());
+        return deleted == MAX_DELETED;
     }
 }

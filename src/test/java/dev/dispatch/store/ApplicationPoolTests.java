@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -39,7 +40,7 @@ class ApplicationPoolTests {
     }
 
     private static void save(TaskTable table) {
-        table.save("sites", 5, List.of(TaskTableTests.worker("Ada", 1, "{}", null, 0)));
+        table.save(Map.of(new RosterId("sites", 5), List.of(TaskTableTests.worker("Ada", 1, "{}", null, 0))));
     }
 
     private static void openAndSave(DataSource source, Dialect dialect) {
