@@ -3,6 +3,7 @@
  *
  * <ol>
  *   <li>{@code roster}: the workers of one partition in plain Java: names, deadlines, turns, placement, merges
+ *   <li>{@code schedule}: when the turns of an application's workers are due
  *   <li>{@code settings}: the configuration properties
  *   <li>{@code cluster.member}: the Hazelcast member: configuration, discovery, failure detection, serialization
  *   <li>{@code cluster}: the centers and their cities, joining, leaving and shutdown

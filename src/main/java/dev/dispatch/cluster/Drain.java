@@ -78,7 +78,7 @@ public class Drain implements DisposableBean {
 
     /** Makes this center a data member, now or after it was deferred. */
     void join() {
-        if (isDeferred && centers.areEnough()) {
+        if (isDeferred && !holdsData() && centers.areEnough()) {
             centers.self().become(State.JOINING);
             beginSteps();
         } else {

@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleService;
 import dev.dispatch.cluster.AloneCheck;
+import dev.dispatch.cluster.Center;
 import dev.dispatch.cluster.Centers;
 import dev.dispatch.cluster.Drain;
 import dev.dispatch.cluster.FreezeDetector;
@@ -157,6 +158,7 @@ final class WorkerEngine
             throw e;
         }
         running = true;
+        store.ifPresent(this::awaitLoaded);
         background.setErrorHandler(center.getBean(TaskFailures.class).of("schedules"));
         background.initialize();
         if (awaitsReadiness) {
@@ -164,6 +166,19 @@ final class WorkerEngine
                     background.schedule(this::takeTurnsUnready, clock.instant().plus(START));
         } else {
             takeTurns();
+        }
+    }
+
+    /** So that a runner of the application finds its workers, however many there are. */
+    private void awaitLoaded(TaskStore opened) {
+        opened.awaitLoaded();
+        // After a full stop, the instance that started first loads all workers
+        long start = System.nanoTime();
+        while (centers().self().state() == Center.State.JOINING
+                && System.nanoTime() - start < START.toNanos()
+                && !clients.values().stream()
+                        .allMatch(client -> client.rosters().wereLoaded())) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
     }
 

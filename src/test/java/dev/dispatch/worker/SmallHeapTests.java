@@ -14,10 +14,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 /** A process with a heap of 128 MB that enlists more workers than fit. */
@@ -33,11 +33,16 @@ class SmallHeapTests {
         }
 
         public static void main(String[] arguments) {
-            try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
+            new SpringApplicationBuilder(Application.class)
                     .web(WebApplicationType.NONE)
                     .properties("spring.config.name=none")
-                    .run(arguments)) {
-                Workers<String> jobs = DeviceApplication.workers(application, "jobs");
+                    .run(arguments)
+                    .close();
+        }
+
+        @Bean
+        ApplicationRunner runner(Workers<String> jobs) {
+            return arguments -> {
                 attempt("A huge batch", () -> jobs.enlist(many(20_000)));
                 System.out.println("Enlisted: " + jobs.stream().count());
                 attempt(
@@ -45,7 +50,7 @@ class SmallHeapTests {
                         () -> IntStream.range(0, 20_000).forEach(number -> jobs.enlist("Job " + number, STATE)));
                 attempt("A larger state", () -> jobs.put("Job 0", STATE.repeat(6)));
                 attempt("Taken names", () -> jobs.enlist(many(3_000)));
-            }
+            };
         }
 
         private static Map<String, String> many(int count) {

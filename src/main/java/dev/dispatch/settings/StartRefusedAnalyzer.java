@@ -1,6 +1,5 @@
-package dev.dispatch.worker;
+package dev.dispatch.settings;
 
-import dev.dispatch.settings.StartRefusedException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
