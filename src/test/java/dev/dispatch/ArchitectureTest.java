@@ -115,7 +115,7 @@ class ArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", "org.jspecify..", "dev.dispatch.roster");
 
-    /** An application gets no other libraries with Dispatch. Java ignores annotations that are missing. */
+    /** An application gets no other libraries with Dispatch. */
     @ArchTest
     static final ArchRule theEngineNeedsNoOptionalLibraries = classes()
             .that()
@@ -156,12 +156,9 @@ class ArchitectureTest {
                     "org.springframework.scheduling..",
                     "org.springframework.stereotype",
                     "org.springframework.util..",
-                    "org.springframework.validation..",
                     "org.sqlite..",
                     "tools.jackson..",
-                    "com.fasterxml.jackson.annotation",
-                    "jakarta.validation..",
-                    "org.hibernate.validator.constraints..");
+                    "com.fasterxml.jackson.annotation");
 
     @ArchTest
     static final ArchRule theDatabaseStaysInTheStore = noClasses()

@@ -21,6 +21,7 @@ public final class InvalidSettingsException extends StartRefusedException {
             Set.of("dispatch.password", "dispatch.store.url", "dispatch.store.password", "dispatch.monitoring.token");
     private static final Map<Class<?>, String> FORMATS = Map.of(
             boolean.class, "true or false",
+            Boolean.class, "true or false",
             int.class, "a whole number",
             Integer.class, "a whole number",
             double.class, "a number",

@@ -84,7 +84,7 @@ class WorkersAutoConfiguration {
         }
     }
 
-    private static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
+    static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
         try {
             return Binder.get(settings).bind(name, type);
         } catch (BindException e) {

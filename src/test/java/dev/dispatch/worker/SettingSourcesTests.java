@@ -20,10 +20,12 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.support.TestPropertySourceUtils;
+import org.springframework.web.servlet.function.RouterFunction;
 
 /** The engine reads a setting as the application does. */
 class SettingSourcesTests {
@@ -125,6 +127,18 @@ class SettingSourcesTests {
         } finally {
             logging.setLogLevel("com.hazelcast", before == null ? null : before.getConfiguredLevel());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'false ', 0", "off, 0", "no, 0", "0, 0", "on, 1", "'', 1"})
+    void consoleFollowsEachSpellingOfABoolean(String value, int routers) {
+        new WebApplicationContextRunner()
+                .withUserConfiguration(UnstartedApplication.class)
+                .withInitializer(context -> context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new MapPropertySource("test", Map.of("dispatch.web.enabled", value))))
+                .run(context -> assertThat(context.getBeanNamesForType(RouterFunction.class))
+                        .hasSize(routers));
     }
 
     private static DispatchProperties properties(SpringApplicationBuilder builder, String... arguments) {
