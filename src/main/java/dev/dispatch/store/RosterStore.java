@@ -269,7 +269,19 @@ class RosterStore {
         }
     }
 
+    /**
+     * Waits until the backups have all that was read from these rosters. Otherwise a crash of this center could take back a change whose
+     * row cannot be replaced: an end is final, and a hero's row ignores a namesake that enlists at an earlier time.
+     */
+    private void awaitBackups(Set<Integer> keys) {
+        // This command changes nothing, and reaches the backups after all earlier changes
+        List<CompletionStage<@Nullable Boolean>> answers =
+                keys.stream().map(key -> rosters.markSaved(key, 0, false)).toList();
+        answers.forEach(RosterStore::await);
+    }
+
     private void write(Map<Integer, List<WorkerSnapshot>> heroes) {
+        awaitBackups(heroes.keySet());
         Set<String> known = Set.copyOf(rejected.keySet());
         Map<WorkerSnapshot, String> rejections = database.save(run.number(), heroes);
         heroes.values().forEach(saved -> saved.forEach(hero -> rejected.remove(hero.name())));

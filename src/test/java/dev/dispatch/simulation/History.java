@@ -29,6 +29,9 @@ final class History {
     /** The most turns that each incarnation has taken. */
     final Map<Incarnation, Integer> turns = new HashMap<>();
 
+    /** Incarnations that enlisted, without those that were lost with their owner before a backup had them. */
+    final Set<Incarnation> enlisted = new HashSet<>();
+
     /** Incarnations that fell. */
     final Set<Incarnation> fallen = new HashSet<>();
 
@@ -61,6 +64,7 @@ final class History {
 
     void unite(History other) {
         other.turns.forEach((incarnation, count) -> turns.merge(incarnation, count, Math::max));
+        enlisted.addAll(other.enlisted);
         fallen.addAll(other.fallen);
         terminated.addAll(other.terminated);
         other.removed.forEach((request, incarnations) ->

@@ -105,6 +105,9 @@ final class Invariants {
 
     long disturbedAt;
 
+    /** Whether the cluster was split, or has lost all replicas of a roster. The store may then have changes that no center has. */
+    boolean hasForked;
+
     /** The number of the cluster's latest run in the store. */
     int run;
 
@@ -224,7 +227,7 @@ final class Invariants {
             require(once, Invariant.COMMANDS_RUN_ONCE, command, "ran again; answers:", first, answer);
         }
         if (command.command() instanceof RosterCommand.Enlist enlist) {
-            noteEnlistment(command, enlist.now(), before, replica);
+            noteEnlistment(history, command, enlist.now(), before, replica);
         }
         int epoch = before.snapshot().epoch();
         boolean stays =
@@ -232,7 +235,7 @@ final class Invariants {
         require(stays, Invariant.EPOCH_COUNTS_MOVES, command, "changed the epoch");
     }
 
-    private void noteEnlistment(Operation.Command command, long now, Replica before, Replica replica) {
+    private void noteEnlistment(History history, Operation.Command command, long now, Replica before, Replica replica) {
         for (String name : command.names()) {
             WorkerSnapshot hero = replica.roster().find(name);
             if (hero != null && before.roster().find(name) == null) {
@@ -240,6 +243,7 @@ final class Invariants {
                 Life life = life(Incarnation.of(hero), replica.partition, enlistedAt);
                 life.requests.add(command.id());
                 life.madeAt = command.madeAt();
+                history.enlisted.add(Incarnation.of(hero));
             }
         }
     }
@@ -283,14 +287,15 @@ final class Invariants {
     /** A client was told that a command is done. */
     void acknowledged(SimulatedCluster cluster, int partition, Operation.Command command, int answer, long now) {
         History history = cluster.histories[partition];
-        lives.values().stream()
-                .filter(life -> life.partition == partition && life.requests.contains(command.id()))
-                .forEach(life -> {
-                    life.refused |= answer == 0;
-                    if (answer == command.names().size()) {
-                        life.acknowledgedAt = now;
-                    }
-                });
+        lives.forEach((incarnation, life) -> {
+            if (life.partition == partition && life.requests.contains(command.id())) {
+                life.refused |= answer == 0;
+                // A new owner that lacks the first execution enlists another incarnation, and answers for that one
+                if (answer == command.names().size() && history.enlisted.contains(incarnation)) {
+                    life.acknowledgedAt = now;
+                }
+            }
+        });
         Set<Incarnation> removed = history.removed.getOrDefault(command.id(), Set.of());
         history.terminated.addAll(removed);
         removed.forEach(incarnation -> life(incarnation, partition).endAcknowledgedAt = now);
@@ -326,11 +331,13 @@ final class Invariants {
 
     /** Centers go on without each other. Each side may decide on its own about plans that are open. */
     void split() {
+        hasForked = true;
         plans.values().stream().filter(plan -> !plan.undone && !plan.executed).forEach(plan -> plan.excused = true);
     }
 
     /** More replicas were lost than there are backups. */
     void excuse(SimulatedCluster cluster, int partition) {
+        hasForked = true;
         cluster.histories[partition].forget();
         lives.values().stream().filter(life -> life.partition == partition).forEach(life -> life.excused = true);
         plans.values().forEach(plan -> plan.excused = true);
@@ -349,6 +356,8 @@ final class Invariants {
             return Math.min(turns, hero.turns());
         });
         if (missedChanges > 0) {
+            history.enlisted.removeIf(
+                    incarnation -> !incarnation.is(roster.find(incarnation.name())) && isUnknown(incarnation, roster));
             history.fallen.removeIf(incarnation -> isUnknown(incarnation, roster));
             history.removed.values().forEach(all -> all.removeIf(incarnation -> isUnknown(incarnation, roster)));
             history.answers.keySet().retainAll(replica.snapshot().commands());

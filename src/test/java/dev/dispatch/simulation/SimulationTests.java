@@ -33,6 +33,12 @@ class SimulationTests {
         }
     }
 
+    /** The owner crashes with changes that its backup lacks, and the new owner repeats one of the enlistments at an earlier time. */
+    @Test
+    void storeHasNoNamesakeThatWasLostWithItsOwner() {
+        assertHolds(Schedule.stored(8696157752987835573L));
+    }
+
     private static void assertHolds(Schedule schedule) {
         assertThat(new Simulation(schedule, EXCLUDED, null, null).run())
                 .as("seed %d", schedule.seed())

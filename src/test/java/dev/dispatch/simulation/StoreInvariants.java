@@ -137,14 +137,16 @@ final class StoreInvariants {
             Life life = life(Incarnation.of(hero));
             boolean agrees = row != null && row.lives() && row.enlistedAt() == hero.enlistedAt();
             boolean older = row == null || row.enlistedAt() < hero.enlistedAt();
-            boolean mayDiffer = !older && (life.ended || life.excused || !life.isAcknowledged());
+            boolean mayDiffer =
+                    !older && (life.excused || (invariants.hasForked && (life.ended || !life.isAcknowledged())));
             require(agrees || mayDiffer, Invariant.STORE_AGREES, hero, "is saved as", row);
         }
         for (WorkerSnapshot row : rows.values()) {
             Incarnation incarnation = Incarnation.of(row);
             WorkerSnapshot hero = roster.find(row.name());
             Life life = life(incarnation);
-            boolean lives = !row.lives() || incarnation.is(hero) || life.excused || !life.isAcknowledged();
+            boolean mayBeLost = life.excused || (invariants.hasForked && !life.isAcknowledged());
+            boolean lives = !row.lives() || incarnation.is(hero) || mayBeLost;
             require(lives, Invariant.STORE_AGREES, row, "is a row, but the roster has", hero);
             require(!row.lives() || invariants.isReplayable(row), Invariant.STATE_IS_REPLAYABLE, row, "is saved");
         }
