@@ -22,6 +22,7 @@ public class DispatchApplication {
             "classpath:dispatch/,optional:file:./;optional:file:./config/;optional:file:./config/*/";
 
     public static void main(String[] args) {
+        UnreadErrors.install();
         ignoreSettingsOfOtherPrograms();
         PrecomputedBeans.switchOffIfUnfit(args);
         // Spring Boot would prepare parts in the background, among them a second JSON library, which only the API

@@ -156,10 +156,12 @@ class StartIT {
         assertThat(center.exitStatus()).as(center.output()).isEqualTo(143);
     }
 
-    /** Its log is longer than a pipe holds. */
+    /** Its log is longer than a pipe holds. Standard error goes into the same pipe, and Logback warns there during the stop. */
     @Test
     void centerStartsAndStopsWhileNobodyReadsItsLog(@TempDir Path folder) throws IOException {
-        Path script = Files.writeString(folder.resolve("unread"), "exec bin/center > >(exec sleep 300)");
+        Path pipe = folder.resolve("pipe");
+        Path script = Files.writeString(
+                folder.resolve("unread"), "mkfifo %1$s; exec bin/center 1<>%1$s 2>&1".formatted(pipe));
         int port = FreePorts.first();
         CenterProcess center = cluster.startIn(
                 Path.of("."),
@@ -169,6 +171,9 @@ class StartIT {
         await().atMost(Duration.ofSeconds(150)).until(api::isReady);
 
         assertThat(api.metric("dispatch_log_dropped_lines_total")).isPositive();
+        // A short line could still fit into the pipe
+        Answer filled = Answer.of(Map.of("LC_ALL", "C"), "dd", "if=/dev/zero", "of=" + pipe, "bs=1", "oflag=nonblock");
+        assertThat(filled.output()).contains("Resource temporarily unavailable");
 
         center.terminate();
         assertThat(center.exitStatus()).isEqualTo(143);
