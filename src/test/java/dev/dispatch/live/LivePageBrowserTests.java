@@ -7,9 +7,7 @@ import dev.dispatch.registry.WorkerRegistry;
 import dev.dispatch.roster.WorkerName;
 import dev.dispatch.superhero.SuperheroRegistry;
 import dev.dispatch.web.CenterTest;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -22,14 +20,12 @@ class LivePageBrowserTests {
     private final SuperheroRegistry registry;
     private final WorkerRegistry workers;
     private final Browser browser;
-    private final int port;
 
     @Autowired
     LivePageBrowserTests(@LocalServerPort int port, SuperheroRegistry registry, WorkerRegistry workers) {
         this.registry = registry;
         this.workers = workers;
         this.browser = Browser.open(port);
-        this.port = port;
     }
 
     @AfterEach
@@ -153,26 +149,24 @@ class LivePageBrowserTests {
         assertThat(browser.consoleMessages()).isEmpty();
     }
 
+    /**
+     * A page that arrives late takes the cluster's clock to be behind by its latency, here a minute. Which seconds the page shows
+     * depends on when pushes arrive, so the test demands no particular one.
+     */
     @Test
-    void nextTurnIsCountedDownWithinTheIntervalOnASlowNetwork() throws IOException {
+    void nextTurnIsCountedDownWithinTheIntervalOnASlowNetwork() {
         registry.enlist(new WorkerName("Distant"));
-        try (SlowNetwork network = new SlowNetwork(port, Duration.ofMillis(250))) {
-            browser.at(network.port()).visit("/?search=Distant");
-            browser.find("#heroes time");
-            browser.run("""
-                    window.seen = new Set();
-                    const look = () => {
-                      seen.add(document.querySelector("#heroes time").textContent);
-                      requestAnimationFrame(look);
-                    };
-                    look();
-                    """);
+        browser.show("/?search=Distant").run("""
+                const { now } = Date;
+                Date.now = () => now() - 60_000;
+                window.shown = new Set();
+                new MutationObserver(() => shown.add(document.querySelector("#heroes tbody time").textContent))
+                  .observe(document.querySelector("#heroes"), { subtree: true, childList: true, characterData: true });
+                """);
 
-            for (String left : List.of("in 4 s", "in 3 s", "in 2 s", "in 1 s")) {
-                browser.awaitText("#heroes tbody time", left);
-            }
-            assertThat(String.valueOf(browser.run("return [...seen]"))).doesNotContainPattern("in [5-9]");
-        }
+        await().atMost(Duration.ofSeconds(60)).until(() -> Boolean.TRUE.equals(browser.run("return shown.size >= 3")));
+
+        assertThat(String.valueOf(browser.run("return [...shown].join()"))).matches("((in [1-4] s|now),?)+");
     }
 
     @Test
