@@ -1,124 +1,186 @@
 package dev.dispatch.state;
 
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Queue;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JavaType;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
-import tools.jackson.databind.exc.UnrecognizedPropertyException;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.exc.InvalidDefinitionException;
 
-/** Writes the states of a kind as JSON. Fields that only another version of the application knows stay as they are. */
+/**
+ * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. Fields that only another version of the application
+ * knows stay as they are. Thread-safe.
+ */
 public final class StateCodec<S> {
-    /**
-     * A decoded state.
-     *
-     * @param hasUnknown whether the JSON has fields that the type lacks
-     */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Decoded<S>(S state, byte[] json, boolean hasUnknown) {}
+    private static final Pattern LINE_BREAK = Pattern.compile("\\s*\\R\\s*");
 
-    private final ObjectMapper mapper;
+    /** A state that was read, with what {@link #write(Object, Decoded)} must keep of its JSON. */
+    public static final class Decoded<S> {
+        private final S state;
+        private final byte[] json;
+        private final Findings findings;
+
+        private Decoded(S state, byte[] json, Findings findings) {
+            this.state = state;
+            this.json = json;
+            this.findings = findings;
+        }
+
+        public S state() {
+            return state;
+        }
+    }
+
+    private final Class<?> type;
+    private final Comparison comparison;
+    private final ObjectWriter exactWriter;
+    private final ObjectWriter applicationWriter;
     private final ObjectReader reader;
-    private final ObjectWriter writer;
 
+    /** Checks the names of every object, which is too slow for every read. */
+    private final ObjectReader proofreader;
+
+    /** Takes the names of fields, the serializers and the modules from the application's mapper. */
     public StateCodec(ObjectMapper mapper, JavaType type) {
-        this.mapper = mapper;
-        this.reader = mapper.readerFor(type)
-                .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                // A field that only this version knows begins as null, 0 or false
-                .without(
-                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                        DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
-        this.writer = mapper.writerFor(type);
+        KeptFields fields = new KeptFields();
+        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNames(false));
+        this.type = type.getRawClass();
+        this.comparison = new Comparison(fields, exact);
+        this.exactWriter = exact.writerFor(type);
+        this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
+        this.reader = exact.readerFor(type);
+        this.proofreader =
+                ExactMapper.from(mapper, type, fields, new FieldNames(true)).readerFor(type);
     }
 
-    public byte[] write(S state) {
-        return writer.writeValueAsBytes(state);
-    }
-
-    /** Throws an {@link IllegalStateException} if the JSON does not fit the type, such as with a new constant of an enum. */
+    /** Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its fields in another way. */
     public Decoded<S> read(byte[] json) {
+        Findings findings = new Findings();
+        S state;
         try {
+            state = parse(reader, json, findings);
+        } catch (RuntimeException e) {
+            String misspelling = misspelling(json);
+            throw new IllegalStateException(misspelling != null ? misspelling : cannotRead(reason(e)), e);
+        }
+        String misspelling = findings.needProofreading() ? misspelling(json) : null;
+        if (misspelling != null) {
+            throw new IllegalStateException(misspelling);
+        }
+        return new Decoded<>(state, json, findings);
+    }
+
+    /** Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON. */
+    public @Nullable String misspelling(byte[] json) {
+        Findings findings = new Findings();
+        try {
+            var unused = parse(proofreader, json, findings);
+        } catch (RuntimeException e) {
+            // The names were checked before a constructor could miss a value. Other failures are for read to report
+        }
+        String misspelling = findings.misspelling();
+        return misspelling == null ? null : cannotRead(misspelling);
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the state would not come back as it is. */
+    public byte[] write(S state) {
+        return writeChecked(state, null);
+    }
+
+    /** Writes the state that follows another one, with the unknown fields of that one. */
+    public byte[] write(S state, Decoded<S> before) {
+        return writeChecked(state, before.findings.hasUnknown() ? before : null);
+    }
+
+    private byte[] writeChecked(S state, @Nullable Decoded<S> before) {
+        try {
+            return writeChecked(exactWriter, state, before);
+        } catch (IllegalArgumentException refusal) {
+            // A deserializer or setter of the application may accept only what the application's mapper writes
             try {
-                return new Decoded<>(reader.readValue(json), json, false);
-            } catch (UnrecognizedPropertyException e) {
-                return new Decoded<>(
-                        reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                                .readValue(json),
-                        json,
-                        true);
+                return writeChecked(applicationWriter, state, before);
+            } catch (IllegalArgumentException e) {
+                refusal.addSuppressed(e);
+                throw refusal;
             }
-        } catch (JacksonException e) {
-            throw new IllegalStateException(
-                    "Cannot read the state as %s: %s"
-                            .formatted(reader.getValueType().getRawClass().getSimpleName(), e.getOriginalMessage()),
+        }
+    }
+
+    private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before) {
+        byte[] json;
+        try {
+            // The turn may have changed the former state in place, so that state is read again
+            json = before == null
+                    ? writer.writeValueAsBytes(state)
+                    : new UnknownFields(writer, before.findings)
+                            .keep(before.json, parse(reader, before.json, new Findings()), state);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
+                            .formatted(reason(e))),
                     e);
         }
-    }
-
-    /** Returns why the JSON is a state in another spelling, or null if it is not. */
-    public @Nullable String misspelling(byte[] json) {
-        return null;
-    }
-
-    /** Writes the state that follows another one. */
-    public byte[] write(S state, Decoded<S> before) {
-        byte[] json = write(state);
-        if (!before.hasUnknown()) {
-            return json;
+        Difference difference;
+        try {
+            difference = comparison.between(state, parse(reader, json, new Findings()));
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + reasonAndRemedy(e)), e);
         }
-        JsonNode next = mapper.readTree(json);
-        keepUnknown(mapper.readTree(before.json()), mapper.readTree(write(before.state())), next);
-        return mapper.writeValueAsBytes(next);
+        if (difference != null) {
+            throw new IllegalArgumentException(cannotKeep(difference.describe()));
+        }
+        return json;
     }
 
-    /** Copies the fields that are in {@code stored}, but not in {@code known}. */
-    private static void keepUnknown(JsonNode stored, JsonNode known, JsonNode next) {
-        if (known.isObject() && next instanceof ObjectNode target) {
-            for (Map.Entry<String, JsonNode> field : stored.properties()) {
-                JsonNode same = known.get(field.getKey());
-                if (same == null) {
-                    target.set(field.getKey(), field.getValue());
-                } else if (target.has(field.getKey())) {
-                    keepUnknown(field.getValue(), same, target.get(field.getKey()));
-                }
+    private S parse(ObjectReader reader, byte[] json, Findings findings) {
+        ObjectReader reporting = reader.withAttribute(Findings.class, findings);
+        try (JsonParser parser = ExactDecimals.parser(reporting.createParser(json))) {
+            return reporting.readValue(parser);
+        }
+    }
+
+    private String cannotRead(String reason) {
+        return oneLine("Cannot read the state as %s: %s".formatted(type.getSimpleName(), reason));
+    }
+
+    private String cannotKeep(String reason) {
+        return oneLine("Cannot keep the state %s: %s".formatted(type.getSimpleName(), reason));
+    }
+
+    private static String oneLine(String text) {
+        return LINE_BREAK.matcher(text).replaceAll(" ");
+    }
+
+    private static String reasonAndRemedy(RuntimeException failure) {
+        if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
+            Class<?> unreadable = e.getType().getRawClass();
+            if (e.getType().isAbstract() && unreadable.getName().startsWith("java.")) {
+                return "%s%s is abstract. Declare a concrete type, or mark the field with @JsonIgnore"
+                        .formatted(path(e), unreadable.getSimpleName());
             }
-        } else if (known.isArray() && known.size() == stored.size() && next instanceof ArrayNode target) {
-            keepInElements(stored, known, target);
+            if (e.getType().isAbstract()) {
+                return "%s%s is abstract, and the JSON names no subtype. Annotate it with @JsonTypeInfo(use = Id.SIMPLE_NAME)%s"
+                        .formatted(
+                                path(e), unreadable.getSimpleName(), unreadable.isSealed() ? "" : " and @JsonSubTypes");
+            }
+            return reason(e) + ". " + Difference.remedyFor(unreadable);
         }
+        return reason(failure) + ". Use a value that Jackson can read, or mark the field with @JsonIgnore";
     }
 
-    /** An element follows an equal one wherever that was. A changed one follows the element of its place, if the length is the same. */
-    private static void keepInElements(JsonNode stored, JsonNode known, ArrayNode next) {
-        Map<JsonNode, Queue<Integer>> places = new HashMap<>();
-        for (int place = 0; place < known.size(); place++) {
-            places.computeIfAbsent(known.get(place), element -> new ArrayDeque<>())
-                    .add(place);
+    private static String reason(RuntimeException failure) {
+        return failure instanceof JacksonException e ? path(e) + e.getOriginalMessage() : failure.toString();
+    }
+
+    private static String path(JacksonException failure) {
+        StringBuilder path = new StringBuilder();
+        for (JacksonException.Reference step : failure.getPath()) {
+            path.append(step.getPropertyName() != null ? "." + step.getPropertyName() : "[" + step.getIndex() + "]");
         }
-        List<Integer> changed = new ArrayList<>();
-        for (int place = 0; place < next.size(); place++) {
-            Integer former =
-                    places.getOrDefault(next.get(place), new ArrayDeque<>()).poll();
-            if (former != null) {
-                next.set(place, stored.get(former));
-            } else if (next.size() == known.size()) {
-                changed.add(place);
-            }
-        }
-        changed.stream()
-                .filter(place -> places.getOrDefault(known.get(place), new ArrayDeque<>())
-                        .contains(place))
-                .forEach(place -> keepUnknown(stored.get(place), known.get(place), next.get(place)));
+        return path.isEmpty() ? "" : Difference.shorten(path.toString()) + ": ";
     }
 }
