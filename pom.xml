@@ -54,6 +54,10 @@
         <hazelcast.jvm-flags>--add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</hazelcast.jvm-flags>
         <!-- Set by the profile jdk-24 -->
         <unsafe.jvm-flags/>
+        <!-- Failsafe ignores -DskipTests -->
+        <maven.test.skip>false</maven.test.skip>
+        <skipTests>${maven.test.skip}</skipTests>
+        <skipITs>${skipTests}</skipITs>
         <!-- JVMs that run tests at the same time, because most tests wait for something -->
         <forkCount>2</forkCount>
         <!-- For JVMs that end before the optimizing compiler pays: without it, a build and its tests need half of the processor time.
@@ -383,6 +387,49 @@
                         <goals>
                             <goal>check</goal>
                         </goals>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- For KotlinStatesIT. As dependencies, each build would download the compiler, and each mapper of the tests
+                             would find the module. Lincheck brings Kotlin's libraries -->
+                        <id>kotlin</id>
+                        <phase>pre-integration-test</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <skip>${skipITs}</skip>
+                            <outputDirectory>${project.build.directory}/kotlin</outputDirectory>
+                            <stripVersion>true</stripVersion>
+                            <overWriteReleases>true</overWriteReleases>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>org.jetbrains.kotlin</groupId>
+                                    <artifactId>kotlin-compiler-embeddable</artifactId>
+                                    <version>${kotlin.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.jetbrains.kotlin</groupId>
+                                    <artifactId>kotlin-build-tools-api</artifactId>
+                                    <version>${kotlin.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>org.jetbrains.kotlin</groupId>
+                                    <artifactId>kotlin-script-runtime</artifactId>
+                                    <version>${kotlin.version}</version>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>tools.jackson.module</groupId>
+                                    <artifactId>jackson-module-kotlin</artifactId>
+                                    <version>${jackson-bom.version}</version>
+                                </artifactItem>
+                            </artifactItems>
+                        </configuration>
                     </execution>
                 </executions>
             </plugin>
