@@ -11,6 +11,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -220,6 +223,24 @@ class TaskTableTests {
         assertThat(new JdbcTemplate(pool)
                         .queryForList("SELECT kind || roster || name FROM dispatch_workers", String.class))
                 .containsExactlyInAnyOrder("sites5Recent", "sites6Old", "mails5Old");
+    }
+
+    /** The other instance could be waiting for a row that the deletion has locked. */
+    @Test
+    void deletionDoesNotWaitForARowThatAnotherInstanceSaves() throws SQLException {
+        if (dialect == Dialect.SQLITE) {
+            return; // has one writer at a time
+        }
+        save(worker("Ada", 1, "1", null, NOW - 4_000_000), worker("Bob", 1, "1", null, NOW - 4_000_000));
+        try (Connection other = pool.getConnection();
+                Statement enlist = other.createStatement()) {
+            other.setAutoCommit(false);
+            enlist.execute("UPDATE dispatch_workers SET ended_at = NULL WHERE name = 'Ada'");
+            table.deleteEnded(Set.of(SITES), NOW);
+            other.commit();
+        }
+        assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))
+                .containsExactly("Ada");
     }
 
     @Test
