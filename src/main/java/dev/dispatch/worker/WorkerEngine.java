@@ -263,6 +263,7 @@ final class WorkerEngine
         RosterClient client =
                 RosterClient.ofTasks(hazelcast, centers(), kind.name(), store.isPresent(), properties, failures);
         clients.put(kind.name(), client);
+        SpellingCheck.run(kind, client.rosters(), centers().processes().size() > 1, store);
         pagers.put(kind.name(), new WorkerPager(client.rosters(), client, Task.TYPE));
         BooleanSupplier isSuspended = new FreezeDetector(properties.cluster().failureDetection())
                 .watch(hazelcast, client.rosters()::askOthers);

@@ -11,6 +11,8 @@ import com.hazelcast.test.Accessors;
 import dev.dispatch.FreePorts;
 import dev.dispatch.cluster.Center;
 import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.settings.StartRefusedException;
+import dev.dispatch.worker.DeviceApplication.Device;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -37,6 +39,7 @@ import org.springframework.boot.autoconfigure.availability.ApplicationAvailabili
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -54,7 +57,11 @@ class StartAndStopTests {
     /** The instance of each turn. */
     private static final Queue<String> TURNS = new ConcurrentLinkedQueue<>();
 
-    @ImportAutoConfiguration({WorkersAutoConfiguration.class, ApplicationAvailabilityAutoConfiguration.class})
+    @ImportAutoConfiguration({
+        WorkersAutoConfiguration.class,
+        ApplicationAvailabilityAutoConfiguration.class,
+        JacksonAutoConfiguration.class
+    })
     static class Application {
         @Bean
         Worker<String> jobs(Environment settings) {
@@ -72,6 +79,11 @@ class StartAndStopTests {
                     return schedule;
                 }
             };
+        }
+
+        @Bean
+        Worker<Device> devices() {
+            return (device, turn) -> device;
         }
     }
 
@@ -183,6 +195,26 @@ class StartAndStopTests {
 
         start(store[0], store[1], OFTEN, "--instance=new");
         await().until(() -> TURNS.contains("new"));
+    }
+
+    @Test
+    void anotherNamingStrategyIsRefusedByTheClusterAndByTheStore(@TempDir Path folder) {
+        String[] store = {"--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("workers.db")};
+        Runnable refused = () -> assertThatThrownBy(
+                        () -> start(store[0], store[1], "--spring.jackson.property-naming-strategy=SNAKE_CASE"))
+                .hasRootCauseInstanceOf(StartRefusedException.class)
+                .rootCause()
+                .hasMessageContainingAll("devices", "pollCount", "poll_count", "@JsonNaming");
+        ConfigurableApplicationContext old = start(store);
+        DeviceApplication.<Device>workers(old, "devices").enlist("Printer", new Device("10.0.0.1", 7));
+
+        refused.run();
+        old.close();
+        refused.run();
+
+        assertThat(DeviceApplication.<Device>workers(start(store), "devices").stream())
+                .extracting(Status::state)
+                .containsExactly(new Device("10.0.0.1", 7));
     }
 
     private static CompletableFuture<Void> inThread(Runnable action) {
