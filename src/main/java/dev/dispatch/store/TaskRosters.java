@@ -184,9 +184,9 @@ final class TaskRosters {
         List<CompletionStage<@Nullable Boolean>> backups = new ArrayList<>();
         batch.forEach((id, changes) -> {
             workers.put(id, changes.workers());
-            // In the store an end is final, so no crash may take it back. A command that changes nothing reaches the
-            // backups after it
-            if (!changes.workers().stream().allMatch(WorkerSnapshot::lives)) {
+            // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
+            // A command that changes nothing reaches the backups after the changes
+            if (!changes.workers().isEmpty()) {
                 backups.add(rosters(id.kind()).markSaved(id.key(), 0, false));
             }
         });

@@ -254,6 +254,21 @@ class TaskStoreTests {
         assertEndsWaitForBackups(rosters::saveRest, 1);
     }
 
+    @Test
+    void newWorkerIsSavedOnlyWhenTheBackupsHaveIt() {
+        TaskRosters rosters = rosters();
+        enlist(FIRST, "w", 1);
+        backupsAnswer = new CompletableFuture<>();
+
+        CompletableFuture<Void> saved = inBackground(() -> saveNext(rosters));
+
+        await().until(() -> questionsForBackups.get() == 1);
+        int early = living();
+        backupsAnswer.complete(true);
+        saved.join();
+        assertThat(List.of(early, living())).containsExactly(0, 1);
+    }
+
     private void assertEndsWaitForBackups(Runnable save, int ends) {
         questionsForBackups.set(0);
         backupsAnswer = new CompletableFuture<>();

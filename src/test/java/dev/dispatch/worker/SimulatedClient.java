@@ -26,7 +26,9 @@ final class SimulatedClient implements RosterAccess {
         RUN,
         PAUSE,
         RESUME,
-        TERMINATE
+        TERMINATE,
+        /** Of the schedules in the roster of the worker. */
+        REVIEW
     }
 
     private final WorkerSimulation world;
@@ -58,6 +60,11 @@ final class SimulatedClient implements RosterAccess {
                 case PAUSE -> workers.pause(name) ? worker -> task(worker).paused() : worker -> true;
                 case RESUME -> anyState(workers.resume(name));
                 case TERMINATE -> workers.terminate(name) ? worker -> false : worker -> true;
+                case REVIEW -> {
+                    new ScheduleReview<>(center.kind, this, () -> Instant.ofEpochMilli(time.now()))
+                            .run(Set.of(key(name)), Set.of());
+                    yield worker -> true;
+                }
             };
             promise.accept(holds);
         } catch (NoSuchElementException | CancellationException e) {

@@ -89,7 +89,7 @@ final class SimulatedStore {
             MarkSaved saved = new MarkSaved(center.id, changes.end(), changes.incomplete());
             world.cluster.submit(center, key, partition -> saved, marked -> next.run(), next);
         });
-        if (workers.stream().allMatch(WorkerSnapshot::lives)) {
+        if (workers.isEmpty()) {
             save.run();
         } else {
             Runnable again = isLast ? () -> visit(center, center.own().iterator(), true, done) : next;

@@ -11,6 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The application of a simulation. Each state is unique, and knows the one that it was made from. */
 final class SimulatedWorkers {
     private static final long CRON_MILLIS = 3_000;
+    private static final Schedule RARE_IN_NEWER_VERSION = Schedule.every(Duration.ofSeconds(15));
     private static final StateCodec<State> CODEC =
             new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(State.class));
 
@@ -97,6 +98,7 @@ final class SimulatedWorkers {
     }
 
     WorkerKind<State> kind(SimulatedCenter center) {
+        boolean isNewer = center.process.getLeastSignificantBits() % 2 == 0;
         Worker<State> worker = new Worker<>() {
             @Override
             public State turn(State state, Turn turn) throws InterruptedException {
@@ -106,7 +108,7 @@ final class SimulatedWorkers {
 
             @Override
             public Schedule schedule(State state) {
-                return state.role().schedule;
+                return isNewer && state.role() == Role.RARE ? RARE_IN_NEWER_VERSION : state.role().schedule;
             }
         };
         return new WorkerKind<>("simulated", () -> worker, CODEC, world.settings);

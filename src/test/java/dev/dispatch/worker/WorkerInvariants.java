@@ -242,21 +242,13 @@ final class WorkerInvariants {
             require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !task(worker).paused(), () -> describe(worker));
             WorkerSnapshot row = world.store.rows.get(worker.name());
             // After a split, the store may hold the state of the other side, which then replaces this one
-            boolean isSaved = row != null
-                    && (origin(row).stamp() == origin(worker).stamp()
-                            || isAhead(row, worker)
-                            || wasDivided(VirtualTime.START));
+            boolean isSaved =
+                    row != null && (origin(row).stamp() == origin(worker).stamp() || wasDivided(VirtualTime.START));
             require(
                     Invariant.TURN_AWAITS_THE_STORE,
                     !world.settings.awaitStore() || isSaved,
                     () -> describe(worker) + " runs, but the store has " + describe(row));
         }
-    }
-
-    /** A crashed owner may have saved the next state before its backup had it. */
-    private boolean isAhead(@Nullable WorkerSnapshot row, WorkerSnapshot worker) {
-        Origin parent = row == null ? null : origin(row).parent();
-        return parent != null && parent.stamp() == origin(worker).stamp();
     }
 
     void began(SimulatedCenter center, RunningTurn<?> turn, State state) {
@@ -477,7 +469,7 @@ final class WorkerInvariants {
             } else if (time.now() - calmSince > SAVE_MILLIS) {
                 require(
                         Invariant.FULL_CRASH_LOSES_LITTLE,
-                        isAhead(row, worker) || lostMillis(origin(worker), stored) <= Tasks.MERGED_TURNS_MILLIS,
+                        lostMillis(origin(worker), stored) <= Tasks.MERGED_TURNS_MILLIS,
                         both);
             }
         });
