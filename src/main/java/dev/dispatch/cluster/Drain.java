@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.cluster.Center.State;
 import dev.dispatch.cluster.member.MemberPromotion;
+import dev.dispatch.settings.DispatchProperties;
 import dev.dispatch.settings.StartRefusedException;
 import java.time.Duration;
 import java.util.List;
@@ -39,6 +40,7 @@ public class Drain implements DisposableBean {
     private final Centers centers;
     private final CityClaims claims;
     private final ApplicationEventPublisher events;
+    private final int backups;
     private final ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
     private @Nullable Future<?> steps;
     private volatile BooleanSupplier isIdle = () -> true;
@@ -50,11 +52,13 @@ public class Drain implements DisposableBean {
             Centers centers,
             CityClaims claims,
             ApplicationEventPublisher events,
+            DispatchProperties properties,
             TaskFailures failures) {
         this.hazelcast = hazelcast;
         this.centers = centers;
         this.claims = claims;
         this.events = events;
+        this.backups = properties.cluster().backups();
         thread.setThreadNamePrefix("drain-");
         thread.setDaemon(true);
         thread.setErrorHandler(failures.of("drain"));
@@ -78,12 +82,20 @@ public class Drain implements DisposableBean {
 
     /** Makes this center a data member, now or after it was deferred. */
     void join() {
-        if (isDeferred && !holdsData() && centers.areEnough()) {
+        if (mayWait()) {
             centers.self().become(State.JOINING);
             beginSteps();
         } else {
             MemberPromotion.promote(hazelcast);
         }
+    }
+
+    /** Not if the others lack a member for their backups: one crash would then lose what this center has acknowledged. */
+    private boolean mayWait() {
+        return isDeferred
+                && !holdsData()
+                && centers.areEnough()
+                && dataMembers().size() > backups;
     }
 
     @EventListener
@@ -114,7 +126,7 @@ public class Drain implements DisposableBean {
         if (!hazelcast.getLifecycleService().isRunning() || self.state() == State.LEAVING) {
             return;
         }
-        if (self.state() == State.JOINING && !(isDeferred && centers.areEnough())) {
+        if (self.state() == State.JOINING && !mayWait()) {
             promote(self);
             self.become(State.ACTIVE);
         }

@@ -94,8 +94,8 @@ public record Task(
      *
      * @param at when its next turn is due; {@link Roster#NEVER} if none is
      * @param schedule the fingerprint of the schedule that the worker had then; {@link #UNKNOWN} if an earlier version has stored it
-     * @param plannedAt the time that this schedule gave. It is later than {@code at} while an extra turn is due, and {@link Roster#NEVER} if a
-     *     turn has chosen the deadline itself
+     * @param plannedAt the time that this schedule gave. It is later than {@code at} while an extra turn is due, and no real time if a turn has
+     *     chosen the deadline itself
      */
     public record Deadline(long at, long schedule, long plannedAt) {
         public static final long UNKNOWN = 0;
@@ -107,7 +107,7 @@ public record Task(
 
         /** A deadline that overrides a schedule. */
         public static Deadline chosen(long at, long schedule) {
-            return new Deadline(at, schedule, Roster.NEVER);
+            return new Deadline(at, schedule, at == Roster.NEVER ? NO_TURN : Roster.NEVER);
         }
 
         public boolean isPlanned() {
@@ -208,8 +208,8 @@ public record Task(
         return with(nextVersion, took, heldUntil, paused, 0, failure(ended, now, message), null);
     }
 
-    Task updated(byte[] nextState, Deadline next, long nextVersion) {
-        int nextEdit = Arrays.equals(state, nextState) ? edit : checksum(nextState);
+    Task updated(byte[] nextState, boolean isEqual, Deadline next, long nextVersion) {
+        int nextEdit = isEqual || Arrays.equals(state, nextState) ? edit : checksum(nextState);
         return new Task(
                 nextState,
                 nextVersion,

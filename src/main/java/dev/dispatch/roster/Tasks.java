@@ -315,9 +315,17 @@ public final class Tasks {
      * Replaces the state of a worker between two turns. A repeated command changes nothing and returns the same.
      *
      * @param enlistedAt of the worker that was read, as is its {@link Task#revision}
+     * @param isEqual whether the state is known to equal the present one, whatever its bytes; the turn keeps its id then
      */
     public Update update(
-            UUID command, String name, long enlistedAt, long revision, byte[] state, Deadline next, long now) {
+            UUID command,
+            String name,
+            long enlistedAt,
+            long revision,
+            byte[] state,
+            boolean isEqual,
+            Deadline next,
+            long now) {
         if (roster.processed.answerTo(command, now) != null) {
             return Update.MADE;
         }
@@ -330,7 +338,7 @@ public final class Tasks {
             workers.tasks[slot] = task.held(now + HOLD_MILLIS);
             return task.attempt() != null ? Update.BUSY : Update.OUTDATED;
         }
-        change(slot, task.updated(state, next, nextVersion(task, now)), next.at(), true);
+        change(slot, task.updated(state, isEqual, next, nextVersion(task, now)), next.at(), true);
         roster.processed.record(command, 1, now);
         return Update.MADE;
     }

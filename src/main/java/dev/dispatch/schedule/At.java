@@ -46,14 +46,15 @@ public final class At extends Timing {
      */
     @Override
     public Deadline afterDeploy(Deadline before, long last, long now, double place) {
-        if (!hasTypeOf(before) && before.schedule() != Deadline.UNKNOWN) {
+        boolean isUnknown = before.schedule() == Deadline.UNKNOWN;
+        if (!isUnknown && !(hasTypeOf(before) && before.isPlanned())) {
             return super.afterDeploy(before, last, now, place);
         }
-        boolean isOver = before.at() == Roster.NEVER;
-        if (time > (isOver ? last : before.at())
-                && (isOver || before.isPlanned() || before.schedule() == Deadline.UNKNOWN)) {
-            return before; // with its old fingerprint, so that an update applies the new time
+        // A deadline that keeps its old fingerprint gets the new time by the next update
+        if (before.at() == Roster.NEVER) {
+            return time > last ? before : Deadline.planned(Roster.NEVER, fingerprint);
         }
-        return isOver ? Deadline.planned(Roster.NEVER, fingerprint) : super.afterDeploy(before, last, now, place);
+        boolean staysAsItIs = time > before.at() || (time <= last && !isUnknown);
+        return staysAsItIs ? before : super.afterDeploy(before, last, now, place);
     }
 }

@@ -2,7 +2,6 @@ package dev.dispatch.schedule;
 
 import dev.dispatch.roster.Roster;
 import dev.dispatch.roster.Task;
-import dev.dispatch.roster.Task.Deadline;
 import java.time.Duration;
 
 /** A turn at once, and then one in each interval. */
@@ -32,16 +31,8 @@ public final class Every extends Timing {
 
     @Override
     long next(long dueAt, long now) {
-        return skipMissed(following(dueAt), now);
-    }
-
-    /** An extra turn leaves the rhythm as it is. */
-    @Override
-    public Deadline afterTurn(Deadline taken, long now) {
-        boolean isExtra = hasGiven(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
-        return isExtra
-                ? Deadline.planned(skipMissed(taken.plannedAt(), now), fingerprint)
-                : super.afterTurn(taken, now);
+        long next = following(dueAt);
+        return next > now ? next : next + ((now - next) / interval + 1) * interval;
     }
 
     @Override
@@ -60,10 +51,6 @@ public final class Every extends Timing {
 
     private long following(long dueAt) {
         return interval == ENDLESS ? Roster.NEVER : roundDown(dueAt + interval);
-    }
-
-    private long skipMissed(long dueAt, long now) {
-        return dueAt > now ? dueAt : dueAt + ((now - dueAt) / interval + 1) * interval;
     }
 
     /** Workers with the same interval share deadlines, so that more turns begin at once, which is cheaper. */

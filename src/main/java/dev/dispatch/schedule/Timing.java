@@ -49,9 +49,17 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         return Deadline.planned(first(now, place), fingerprint);
     }
 
-    /** After the turn with this deadline. */
-    public Deadline afterTurn(Deadline taken, long now) {
-        return Deadline.planned(next(taken.at(), now), fingerprint);
+    /** After the turn with this deadline. An extra turn leaves the planned one as it is, also if that has become due meanwhile. */
+    public final Deadline afterTurn(Deadline taken, long now) {
+        long next = next(taken.at(), now);
+        boolean isExtra = hasGiven(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
+        return Deadline.planned(isExtra && next != Roster.NEVER ? taken.plannedAt() : next, fingerprint);
+    }
+
+    /** The latest time for the retry of a failed turn: the next time of this schedule that is still to come. */
+    public final long latestRetry(Deadline failed, long now) {
+        long next = afterTurn(failed, now).at();
+        return next > now ? next : next(next, now);
     }
 
     /** After a turn that has chosen the delay until the next one. */
@@ -83,7 +91,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         boolean isUnknown = before.schedule() == Deadline.UNKNOWN;
         if (isUnknown && last != Task.NO_TURN) {
             // The last turn may have chosen the deadline
-            boolean fits = last < dueAt && dueAt != Roster.NEVER && next(last, dueAt - 1) == dueAt;
+            boolean fits = last < dueAt && next(last, dueAt == Roster.NEVER ? now : dueAt - 1) == dueAt;
             return fits ? Deadline.planned(dueAt, fingerprint) : Deadline.chosen(dueAt, fingerprint);
         }
         if (!isUnknown && !before.isPlanned()) {

@@ -86,6 +86,15 @@ public final class StateCodec<S> {
         return misspelling == null ? null : cannotRead(misspelling);
     }
 
+    /** Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read. */
+    public boolean isEqual(S state, byte[] json) {
+        try {
+            return comparison.between(state, read(json).state()) == null;
+        } catch (IllegalStateException unreadable) {
+            return false;
+        }
+    }
+
     /** Throws an {@link IllegalArgumentException} if the state would not come back as it is. */
     public byte[] write(S state) {
         return writeChecked(state, null);

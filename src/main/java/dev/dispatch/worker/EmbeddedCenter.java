@@ -15,6 +15,7 @@ import dev.dispatch.registry.protocol.ProtocolTypes;
 import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import dev.dispatch.settings.DispatchProperties;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -64,6 +65,14 @@ class EmbeddedCenter {
             });
             cluster.getMembers().forEach(check);
         };
+    }
+
+    /** The processes of the instances that have a kind, the youngest last. */
+    static List<UUID> processes(Cluster cluster, String kind) {
+        return cluster.getMembers().stream()
+                .filter(member -> kinds(member).contains(kind))
+                .map(member -> UUID.fromString(member.getAttribute(MemberConfig.PROCESS)))
+                .toList();
     }
 
     /** The kinds of this instance that another one lacks. */

@@ -110,8 +110,10 @@ class KindWorkers<S> implements Workers<S> {
         String given = Objects.requireNonNull(entry.getKey(), "The name of a worker is null");
         S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + given + " is null");
         String name = naming(given, () -> new WorkerName(given).value());
-        return Tasks.Result.ofNew(
-                name, naming(name, () -> kind.write(state)), kind.timing(state).afterEnlistment(now, place));
+        return naming(
+                name,
+                () -> Tasks.Result.ofNew(
+                        name, kind.write(state), kind.timing(state).afterEnlistment(now, place)));
     }
 
     /** Adds the name of the worker to the message of a failed check. */
@@ -277,6 +279,7 @@ class KindWorkers<S> implements Workers<S> {
                 worker.enlistedAt(),
                 task.revision(),
                 json,
+                (task.isFailing() || task.losses() > 0) && kind.codec().isEqual(state, task.state()),
                 next.at(),
                 next.schedule(),
                 next.plannedAt(),

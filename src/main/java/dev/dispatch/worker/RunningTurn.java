@@ -189,11 +189,7 @@ final class RunningTurn<S> implements Turn {
         try {
             return before == null
                     ? retry
-                    : Math.min(
-                            retry,
-                            kind.timing(before.state())
-                                    .afterTurn(deadline(), now)
-                                    .at());
+                    : Math.min(retry, kind.timing(before.state()).latestRetry(deadline(), now));
         } catch (RuntimeException | Error e) {
             log.debug("The schedule of {} ({}) failed, too", name(), kind.name(), e);
             return retry;

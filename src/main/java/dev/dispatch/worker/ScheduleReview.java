@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies schedules that a deploy has changed to the waiting workers of one kind. An instance reviews each roster that it gets. It reviews all
- * its rosters again when another instance leaves, which may have set deadlines by an older version. Not thread-safe.
+ * Applies schedules that a deploy has changed to the waiting workers of one kind. The youngest instance has the version that is being
+ * deployed, so only that one reviews. It starts again when another instance leaves, which may have set deadlines by an older version. Not
+ * thread-safe.
  */
 final class ScheduleReview<S> {
     private static final Logger log = LoggerFactory.getLogger(ScheduleReview.class);
@@ -28,12 +29,12 @@ final class ScheduleReview<S> {
     private final RosterAccess rosters;
     private final InstantSource clock;
     private final Set<Integer> reviewed = new HashSet<>();
-    private Set<UUID> processes = Set.of();
+    private List<UUID> processes = List.of();
 
     /** What one run has found. */
     private static final class Findings {
         int moved;
-        int notPostponed;
+        int kept;
         int failed;
         String firstFailure = "";
     }
@@ -44,18 +45,22 @@ final class ScheduleReview<S> {
         this.clock = clock;
     }
 
-    /** Reviews those of this instance's rosters that need it. Expected every few seconds. */
-    void run(Set<Integer> own, Set<UUID> present) {
+    /**
+     * Reviews the rosters that need it. Expected every few seconds.
+     *
+     * @param present the processes of the instances with this kind, the youngest last
+     */
+    void run(Set<Integer> keys, UUID self, List<UUID> present) {
         boolean hasLeft = !present.containsAll(processes);
         processes = present;
-        if (hasLeft) {
+        // After a loss, the turns of the failover come first
+        if (hasLeft || present.isEmpty() || !present.get(present.size() - 1).equals(self)) {
             reviewed.clear();
-            return; // the turns of the failover come first
+            return;
         }
-        reviewed.retainAll(own);
         Findings findings = new Findings();
         try {
-            for (int key : own) {
+            for (int key : keys) {
                 if (!reviewed.contains(key)
                         && rosters.pages(key)
                                         .filter(page -> !review(key, page, findings))
@@ -87,7 +92,7 @@ final class ScheduleReview<S> {
                     changes.add(Tasks.Result.ofDeadline(worker.name(), task.revision(), next));
                 }
                 findings.moved += next.at() == before.at() ? 0 : 1;
-                findings.notPostponed += timing.hasGiven(next) ? 0 : 1;
+                findings.kept += timing.hasGiven(next) ? 0 : 1;
             } catch (RuntimeException e) {
                 log.debug("Could not review the schedule of {} ({})", worker.name(), kind.name(), e);
                 if (findings.failed++ == 0) {
@@ -109,20 +114,17 @@ final class ScheduleReview<S> {
 
     private void report(Findings findings) {
         if (findings.moved > 0) {
-            log.info(
-                    "The schedule of {} has changed; workers with a new deadline here: {}",
-                    kind.name(),
-                    findings.moved);
+            log.info("The schedule of {} has changed; workers with a new deadline: {}", kind.name(), findings.moved);
         }
-        if (findings.notPostponed > 0) {
+        if (findings.kept > 0) {
             log.info(
-                    "Schedule.at now gives a later time for {} workers of {}; each keeps its deadline until it is updated",
-                    findings.notPostponed,
+                    "Schedule.at now gives another time for {} workers of {}; each keeps its deadline until it is updated",
+                    findings.kept,
                     kind.name());
         }
         if (findings.failed > 0) {
             log.warn(
-                    "Cannot get the state or the schedule of {} workers of {}, which keep their deadlines. The first is {}",
+                    "Cannot get the state or the schedule of {} workers of {}, which keep their deadlines. First failure: {}",
                     findings.failed,
                     kind.name(),
                     findings.firstFailure);

@@ -8,7 +8,10 @@ public interface Turn {
     /** The name of the worker. */
     String name();
 
-    /** A UUID that is the same in every attempt of this turn, for example for the header {@code Idempotency-Key}. If a caller changes the state between two attempts, the next one has another id. */
+    /**
+     * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is the same in every attempt, unless a caller changes the state
+     * between two of them.
+     */
     String id();
 
     /** The time for which this turn was scheduled; the same in every attempt. */

@@ -207,9 +207,14 @@ final class WorkerEngine
 
     private void reviewSchedules(WorkerKind<?> kind) {
         RosterClient client = Objects.requireNonNull(clients.get(kind.name()));
+        Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
         ScheduleReview<?> review = new ScheduleReview<>(kind, Objects.requireNonNull(access.get(kind.name())), clock);
         var unused = background.scheduleWithFixedDelay(
-                () -> review.run(client.rosters().own(), client.centers().processes()), REVIEW_INTERVAL);
+                () -> review.run(
+                        client.rosters().all(),
+                        client.centers().process(),
+                        EmbeddedCenter.processes(cluster, kind.name())),
+                REVIEW_INTERVAL);
     }
 
     /** The member has ended, such as after an {@link OutOfMemoryError}. Other instances repeat the turns that run here. */

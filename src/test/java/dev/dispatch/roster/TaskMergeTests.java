@@ -26,7 +26,16 @@ class TaskMergeTests {
     @Test
     void orderOfAMergeIsIrrelevantAtEqualVersions() {
         Roster held = withAda();
-        held.tasks().update(new UUID(0, 2), "Ada", NOW, 0, new byte[0], Deadline.planned(NOW, 1), NOW); // is outdated
+        held.tasks()
+                .update(
+                        new UUID(0, 2),
+                        "Ada",
+                        NOW,
+                        0,
+                        new byte[0],
+                        false,
+                        Deadline.planned(NOW, 1),
+                        NOW); // is outdated
 
         assertThat(Roster.merge(held, withAda()).nextBeatAt())
                 .isEqualTo(Roster.merge(withAda(), held).nextBeatAt());

@@ -188,18 +188,18 @@ class TasksTests {
         long token = begin(GOTHAM);
         UUID command = UUID.randomUUID();
         Tasks tasks = roster.tasks();
-        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").revision(), state("updated"), due(now), now))
+        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").revision(), state("updated"), false, due(now), now))
                 .isEqualTo(Update.BUSY);
         long before = task("Ada").revision();
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
                         .due())
                 .as("the update has a second")
                 .isEmpty();
-        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), due(now), now))
+        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
                 .isEqualTo(Update.OUTDATED);
         long version = task("Ada").revision();
         for (int repeated = 0; repeated < 2; repeated++) {
-            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), due(now), now))
+            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
                     .isEqualTo(Update.MADE);
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
@@ -210,7 +210,8 @@ class TasksTests {
     void updateOfAnotherStateWithTheSameVersionIsOutdated() {
         enlist("Ada");
         long ofOtherSide = new Task(state("other"), due(now), task("Ada").version()).revision();
-        assertThat(roster.tasks().update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), due(now), now))
+        assertThat(roster.tasks()
+                        .update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
                 .isEqualTo(Update.OUTDATED);
     }
 
@@ -263,7 +264,15 @@ class TasksTests {
 
     private void update(String name, String state) {
         assertThat(roster.tasks()
-                        .update(UUID.randomUUID(), name, 1_000, task(name).revision(), state(state), due(now), now))
+                        .update(
+                                UUID.randomUUID(),
+                                name,
+                                1_000,
+                                task(name).revision(),
+                                state(state),
+                                false,
+                                due(now),
+                                now))
                 .isEqualTo(Update.MADE);
     }
 

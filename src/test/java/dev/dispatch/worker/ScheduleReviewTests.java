@@ -84,7 +84,7 @@ class ScheduleReviewTests {
     }
 
     private void restart() {
-        newInstance().run(Set.of(0), Set.of(THIS_INSTANCE));
+        newInstance().run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE));
     }
 
     private @Nullable Instant nextTurn() {
@@ -179,15 +179,40 @@ class ScheduleReviewTests {
     @Test
     void rosterIsReviewedAgainWhenAnOlderVersionHasLeft() {
         ScheduleReview<?> review = newInstance();
-        review.run(Set.of(0), Set.of(THIS_INSTANCE, new UUID(0, 2)));
+        review.run(Set.of(0), THIS_INSTANCE, List.of(new UUID(0, 2), THIS_INSTANCE));
         enlistAda(YEARLY, Duration.ZERO); // at the other instance
         schedule = () -> EVERY_TWO_SECONDS;
-        review.run(Set.of(0), Set.of(THIS_INSTANCE, new UUID(0, 2)));
+        review.run(Set.of(0), THIS_INSTANCE, List.of(new UUID(0, 2), THIS_INSTANCE));
         assertThat(nextTurn()).isAfter(START.plus(ofDays(100)));
 
-        review.run(Set.of(0), Set.of(THIS_INSTANCE));
-        review.run(Set.of(0), Set.of(THIS_INSTANCE));
+        review.run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE));
+        review.run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE));
         assertThat(nextTurn()).isEqualTo(START.plusSeconds(2));
+    }
+
+    @Test
+    void olderInstanceLeavesTheDeadlinesOfTheNewVersion() {
+        enlistAda(Schedule.at(START.plus(ofDays(30))), Duration.ZERO);
+        schedule = () -> Schedule.at(START.plus(ofDays(14)));
+        newInstance().run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE, new UUID(0, 2)));
+        assertThat(nextTurn()).isEqualTo(START.plus(ofDays(30)));
+    }
+
+    @Test
+    void timeBeforeTheLastTurnKeepsTheWaitingOne() {
+        schedule = () -> Schedule.at(START.plus(ofDays(turns.isEmpty() ? 11 : 14)));
+        workers.enlist("Ada", 0);
+        workers.pass(ofDays(12));
+        deploy(Schedule.at(START.plus(ofDays(10))));
+        assertThat(nextTurn()).isEqualTo(START.plus(ofDays(14)));
+    }
+
+    @Test
+    void workerThatHasChosenToSleepForeverIsNotWoken() {
+        work = turn -> turn.next(Duration.ofMillis(Long.MAX_VALUE));
+        enlistAda(Schedule.every(ofDays(1)), ofHours(1));
+        deploy(Schedule.every(ofDays(2)));
+        assertThat(nextTurn()).isNull();
     }
 
     @Test
@@ -242,6 +267,6 @@ class ScheduleReviewTests {
         enlistAda(YEARLY, Duration.ZERO);
         deploy(EVERY_TWO_SECONDS);
         assertThat(nextTurn()).isEqualTo(START.plusSeconds(2));
-        assertThat(log).contains("The first is Aaron (test): Cannot read the state as Integer");
+        assertThat(log).contains("First failure: Aaron (test): Cannot read the state as Integer");
     }
 }

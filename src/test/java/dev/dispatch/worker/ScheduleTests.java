@@ -5,6 +5,7 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.dispatch.LoggedWarnings;
 import dev.dispatch.schedule.Cron;
@@ -14,7 +15,9 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -146,6 +149,28 @@ class ScheduleTests {
         assertThat(nextTurn(workers)).isEqualTo(START.plus(ofDays(1)));
     }
 
+    static Stream<Schedule> dueAtTen() {
+        return Stream.of(
+                Schedule.at(START.plus(ofHours(1))),
+                Schedule.every(ofHours(1)),
+                Schedule.cron("0 0 10 * * *", ZoneOffset.UTC));
+    }
+
+    @ParameterizedTest
+    @MethodSource("dueAtTen")
+    void extraTurnThatOutlastsThePlannedTimeBacksOffAndKeepsThatTurn(Schedule dueAtTen) {
+        TestWorkers<String> workers = enlistAda(START, dueAtTen);
+        workers.pass(ofMinutes(59));
+        work = (state, turn) -> {
+            if (turn.dueAt().isBefore(START.plus(ofHours(1))) && turns.size() < 100) {
+                failFor(ofMinutes(5), turn);
+            }
+        };
+        workers.run("Ada");
+        workers.pass(ofMinutes(30));
+        assertThat(turns).hasSizeLessThan(20).endsWith(START.plus(ofHours(1)));
+    }
+
     private static void failFor(Duration time, Turn turn) {
         if (turn.failingFor().compareTo(time) < 0) {
             throw new IllegalStateException("no answer");
@@ -233,6 +258,31 @@ class ScheduleTests {
         workers.update("Ada", state -> "second");
         workers.pass(ofDays(1));
         assertThat(turns).hasSize(1);
+    }
+
+    @Test
+    void idOfAFailingTurnSurvivesAnEqualStateInAnotherOrder() {
+        record Mail(Set<String> to) {}
+        TestWorkers<Mail> mails = new TestWorkers<>(
+                (mail, turn) -> {
+                    ids.add(turn.id());
+                    throw new IllegalStateException("no answer");
+                },
+                Mail.class,
+                START);
+        for (List<String> to : List.of(List.of("a", "b"), List.of("b", "a"))) {
+            mails.put("Ada", new Mail(new LinkedHashSet<>(to)));
+            mails.pass(Duration.ZERO);
+        }
+        assertThat(ids).hasSize(2).containsOnly(ids.get(0));
+    }
+
+    @Test
+    void workerWithABadScheduleIsNamed() {
+        schedule = state -> Schedule.every(Duration.ZERO);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> enlistAda(START))
+                .withMessageStartingWith("'Ada' (test): The interval must be");
     }
 
     @Test

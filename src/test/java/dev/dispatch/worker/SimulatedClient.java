@@ -11,6 +11,7 @@ import dev.dispatch.worker.SimulatedWorkers.Role;
 import dev.dispatch.worker.SimulatedWorkers.State;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -62,7 +63,7 @@ final class SimulatedClient implements RosterAccess {
                 case TERMINATE -> workers.terminate(name) ? worker -> false : worker -> true;
                 case REVIEW -> {
                     new ScheduleReview<>(center.kind, this, () -> Instant.ofEpochMilli(time.now()))
-                            .run(Set.of(key(name)), Set.of());
+                            .run(Set.of(key(name)), center.process, List.of(center.process));
                     yield worker -> true;
                 }
             };

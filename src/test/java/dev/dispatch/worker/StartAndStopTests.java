@@ -128,13 +128,14 @@ class StartAndStopTests {
     void instanceWhoseStartFailsTakesNoTurnsAndDelaysNone() {
         Workers<String> jobs = jobs(start(OFTEN, "--instance=healthy"));
         jobs.enlist(many(100, ""));
+        start(OFTEN, "--instance=healthy");
 
         assertThatThrownBy(() -> start(
                         instance -> {
                             assertThat(jobs(instance).enlist("New", "")).isTrue();
                             int before = TURNS.size();
                             await().until(() -> TURNS.size() > before + 400);
-                            assertThat(jobs.stream().map(Status::center)).containsOnly("Gotham");
+                            assertThat(jobs.stream().map(Status::center)).containsOnly("Gotham", "Metropolis");
                             throw new IllegalStateException("The runner fails");
                         },
                         OFTEN,
@@ -147,8 +148,28 @@ class StartAndStopTests {
     }
 
     @Test
-    void startingInstanceTakesTheWorkersOfTheLastOtherOneAndTheirTurnsWhenItIsReady() {
+    void startingInstanceThatIsNeededAsABackupHoldsWorkersAndTakesTheirTurnsWhenItIsReady() {
         ConfigurableApplicationContext old = start(OFTEN, "--instance=old");
+        jobs(old).enlist(many(100, ""));
+
+        start(
+                instance -> {
+                    await().until(() ->
+                            jobs(old).stream().anyMatch(job -> job.center().equals("Metropolis"))
+                                    && member(old).getPartitionService().isClusterSafe());
+                    member(old).getLifecycleService().terminate();
+                    assertThat(jobs(instance).stream()).hasSize(100);
+                    await().during(Duration.ofSeconds(2)).until(() -> !TURNS.contains("new"));
+                },
+                OFTEN,
+                "--instance=new");
+
+        await().until(() -> TURNS.contains("new"));
+    }
+
+    @Test
+    void startingInstanceTakesTheWorkersOfTheLastOtherOne() {
+        ConfigurableApplicationContext old = start("--dispatch.cluster.backups=0");
         jobs(old).enlist(many(100, ""));
 
         start(
@@ -157,12 +178,13 @@ class StartAndStopTests {
                             .anyMatch(center -> center.state() == Center.State.JOINING));
                     old.close();
                     assertThat(jobs(instance).stream()).hasSize(100);
-                    await().during(Duration.ofSeconds(2)).until(() -> !TURNS.contains("new"));
                 },
-                OFTEN,
-                "--instance=new");
+                "--dispatch.cluster.backups=0");
+    }
 
-        await().until(() -> TURNS.contains("new"));
+    private static HazelcastInstance member(ConfigurableApplicationContext instance) {
+        Object center = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "center");
+        return ((ApplicationContext) Objects.requireNonNull(center)).getBean(HazelcastInstance.class);
     }
 
     @Test
@@ -225,10 +247,7 @@ class StartAndStopTests {
     void instanceWhoseMemberHasRunOutOfMemorySaysThatItIsDown() {
         ConfigurableApplicationContext instance = start();
         Workers<String> jobs = jobs(instance);
-        WorkerEngine engine = instance.getBean(WorkerEngine.class);
-        Object center = Objects.requireNonNull(ReflectionTestUtils.getField(engine, "center"));
-        HazelcastInstance member = ((ApplicationContext) center).getBean(HazelcastInstance.class);
-        OutOfMemoryHandlerHelper.tryShutdown(Accessors.getHazelcastInstanceImpl(member));
+        OutOfMemoryHandlerHelper.tryShutdown(Accessors.getHazelcastInstanceImpl(member(instance)));
         await().until(() -> instance.getBean(ApplicationAvailability.class).getLivenessState() == LivenessState.BROKEN);
         await().untilAsserted(() -> assertThatExceptionOfType(RegistryUnavailableException.class)
                 .isThrownBy(() -> jobs.find("Job 1"))

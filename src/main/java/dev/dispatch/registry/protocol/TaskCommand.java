@@ -38,6 +38,7 @@ public interface TaskCommand<R> extends RosterCommand<R> {
             long enlistedAt,
             long revision,
             byte[] state,
+            boolean isEqual,
             long nextTurnAt,
             long schedule,
             long plannedAt,
@@ -52,6 +53,7 @@ public interface TaskCommand<R> extends RosterCommand<R> {
                             enlistedAt,
                             revision,
                             state,
+                            isEqual,
                             new Deadline(nextTurnAt, schedule, plannedAt),
                             now)
                     .ordinal();
