@@ -89,7 +89,9 @@ public final class StateCodec<S> {
     /** Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read. */
     public boolean isEqual(S state, byte[] json) {
         try {
-            return comparison.between(state, read(json).state()) == null;
+            S other = read(json).state();
+            // Both ways, as a comparison allows a copy to have a coarser time
+            return comparison.between(state, other) == null && comparison.between(other, state) == null;
         } catch (IllegalStateException unreadable) {
             return false;
         }

@@ -262,7 +262,7 @@ class ScheduleTests {
 
     @Test
     void idOfAFailingTurnSurvivesAnEqualStateInAnotherOrder() {
-        record Mail(Set<String> to) {}
+        record Mail(Set<String> to, Instant at) {}
         TestWorkers<Mail> mails = new TestWorkers<>(
                 (mail, turn) -> {
                     ids.add(turn.id());
@@ -271,10 +271,13 @@ class ScheduleTests {
                 Mail.class,
                 START);
         for (List<String> to : List.of(List.of("a", "b"), List.of("b", "a"))) {
-            mails.put("Ada", new Mail(new LinkedHashSet<>(to)));
+            mails.put("Ada", new Mail(new LinkedHashSet<>(to), START));
             mails.pass(Duration.ZERO);
         }
-        assertThat(ids).hasSize(2).containsOnly(ids.get(0));
+        mails.update("Ada", mail -> new Mail(mail.to(), START.plusSeconds(1)));
+        mails.pass(Duration.ZERO);
+
+        assertThat(ids).hasSize(3).startsWith(ids.get(0), ids.get(0)).containsOnlyOnce(ids.get(2));
     }
 
     @Test
