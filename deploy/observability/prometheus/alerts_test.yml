@@ -221,9 +221,9 @@ tests:
         values: 0x27
     alert_rule_test:
       - alertname: WorkersNotStored
-        eval_time: 80s
+        eval_time: 50s
       - alertname: WorkersNotStored
-        eval_time: 2m
+        eval_time: 1m
         exp_alerts:
           - exp_labels: {job: shop}
             exp_annotations:

@@ -15,7 +15,6 @@ groups:
           summary: "Turns of {{ $labels.kind }} are up to {{ $value | humanizeDuration }} late"
 
       - alert: WorkersNotStored
-        expr: min by (job) (dispatch_store_safe and on (job, instance) dispatch_workers_running) == 0
-        for: 30s
+        expr: min by (job) (dispatch_store_safe and on (job, instance) dispatch_workers_running) == 0 # the gauge has already waited 30 s
         annotations:
           summary: "The store of {{ $labels.job }} does not keep up; changes of workers are lost if all instances stop"

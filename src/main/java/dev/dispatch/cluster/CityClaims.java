@@ -77,12 +77,15 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
 
     /** {@code claim} is null if the older center is still starting. */
     private void requireSameSettings(Member older, @Nullable Claim claim) {
+        // The URL in the claim of an application's center leads nowhere
+        String where = claim == null || older.getAttribute(MemberConfig.KINDS) != null
+                ? older.getAddress().toString()
+                : claim.where();
         if (claim != null && !claim.seal().equals(key.derive(SEAL))) {
             throw new StartRefusedException(
                     "DISPATCH_PASSWORD differs from that of the center at %s; all centers of a cluster must have the same, or none"
-                            .formatted(claim.where()));
+                            .formatted(where));
         }
-        String where = claim == null ? older.getAddress().toString() : claim.where();
         new TreeMap<>(hazelcast.getCluster().getLocalMember().getAttributes()).forEach((setting, value) -> {
             String other = older.getAttribute(setting);
             if (!Set.of(MemberConfig.PROCESS, MemberConfig.KINDS).contains(setting) && !value.equals(other)) {

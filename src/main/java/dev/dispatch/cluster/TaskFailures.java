@@ -30,10 +30,14 @@ public record TaskFailures(MeterRegistry registry) {
                 .register(registry);
         return failure -> {
             failures.increment();
-            if (isExpected(failure)) {
-                log.debug("Background task {} got no answer; it goes on", task, failure);
-            } else {
-                log.error("Background task {} failed; it goes on", task, failure);
+            try {
+                if (isExpected(failure)) {
+                    log.debug("Background task {} got no answer; it goes on", task, failure);
+                } else {
+                    log.error("Background task {} failed; it goes on", task, failure);
+                }
+            } catch (OutOfMemoryError full) {
+                // Counted above. A full heap must not end the task by way of its log
             }
         };
     }

@@ -36,6 +36,7 @@ final class ExactMapper {
             public void setupModule(SetupContext context) {
                 context.addSerializerModifier(fields)
                         .addSerializerModifier(new ExactDecimals(state))
+                        .addSerializerModifier(new Aliases())
                         .addSerializerModifier(new ExactZones.Writing())
                         .addDeserializerModifier(new ExactZones.Reading())
                         .addDeserializerModifier(names);

@@ -146,20 +146,13 @@ final class FieldNames extends ValueDeserializerModifier {
                 findings.addMisspelling(misspelling);
             }
             for (Spelling.Property property : spelling.properties()) {
-                // Jackson takes the last one. But the name is fresher than any alias, and so is an alias that comes
-                // earlier
-                String fresh = fields.contains(property.name())
-                        ? property.name()
-                        : fields.stream()
-                                .filter(property.aliases()::contains)
-                                .findFirst()
-                                .orElse("");
-                for (String alias : property.aliases()) {
-                    findings.addAlias(alias, property.name());
-                    if (!alias.equals(fresh)) {
-                        fields.remove(alias);
-                    }
-                }
+                // Jackson would take the last name. The first is the fresh one: a version writes its own fields first
+                List<String> names = fields.stream()
+                        .filter(field -> field.equals(property.name())
+                                || property.aliases().contains(field))
+                        .toList();
+                names.stream().skip(1).forEach(fields::remove);
+                property.aliases().forEach(alias -> findings.addAlias(alias, property.name()));
             }
         }
 

@@ -102,6 +102,9 @@ final class Tolerance {
 
     private static boolean isCut(Date date, Date copy) {
         long lost = date.getTime() - copy.getTime();
+        if (lost == 0) {
+            return date.compareTo(copy) == 0; // Jackson drops the microseconds of a Timestamp
+        }
         // A day begins at a quarter of an hour in every zone, and lasts up to 25 hours
         boolean isDay = lost >= 0
                 && lost < Duration.ofHours(25).toMillis()

@@ -4,11 +4,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectWriter;
@@ -48,23 +51,29 @@ final class UnknownFields {
     }
 
     private void keepInObject(JsonNode stored, JsonNode known, ObjectNode next) {
+        Set<String> kept = new HashSet<>(); // of several names of a property, the first is the fresh one
         for (Map.Entry<String, JsonNode> field : stored.properties()) {
-            String name = knownName(field.getKey(), known);
-            if (name == null) {
-                // Another subtype may mean something else by that name
-                if (findings.isUnknown(field.getKey()) && Objects.equals(trees.typeOf(known), trees.typeOf(next))) {
-                    next.putIfAbsent(field.getKey(), field.getValue());
+            List<String> names = knownNames(field.getKey(), known);
+            // Another subtype may mean something else by that name
+            if (names.isEmpty()
+                    && findings.isUnknown(field.getKey())
+                    && Objects.equals(trees.typeOf(known), trees.typeOf(next))) {
+                next.putIfAbsent(field.getKey(), field.getValue());
+            }
+            for (String name : names) {
+                if (next.has(name) && kept.add(name)) {
+                    keep(field.getValue(), known.get(name), next.get(name));
                 }
-            } else if (next.has(name) && (name.equals(field.getKey()) || !stored.has(name))) {
-                keep(field.getValue(), known.get(name), next.get(name));
             }
         }
     }
 
-    private @Nullable String knownName(String field, JsonNode known) {
-        return known.has(field)
-                ? field
-                : findings.namesOf(field).stream().filter(known::has).findAny().orElse(null);
+    /** The field itself, and the property of which it is an alias. In another class, both names can be properties. */
+    private List<String> knownNames(String field, JsonNode known) {
+        return Stream.concat(Stream.of(field), findings.namesOf(field).stream())
+                .filter(name -> known.has(name)
+                        && (!known.has(field) || known.get(field).equals(known.get(name))))
+                .toList();
     }
 
     /** The stored element from which each known one was read. A set or a constructor may have changed their order. */
@@ -95,7 +104,8 @@ final class UnknownFields {
         int differences = 0;
         if (stored.isObject() && known.isObject()) {
             for (Map.Entry<String, JsonNode> field : stored.properties()) {
-                String name = knownName(field.getKey(), known);
+                String name =
+                        knownNames(field.getKey(), known).stream().findFirst().orElse(null);
                 if (name != null) {
                     differences += differences(field.getValue(), known.get(name));
                 } else if (!findings.isUnknown(field.getKey())) {

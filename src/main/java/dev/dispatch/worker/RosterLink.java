@@ -19,6 +19,9 @@ final class RosterLink {
 
     private static final long MAX_COLLECT_MILLIS = 100;
 
+    /** After this time, the answer to an exchange is taken for lost, such as in a full heap. */
+    private static final long ANSWER_MILLIS = 30_000;
+
     final int key;
     long nextTurnAt = Roster.NEVER;
     boolean hasSuspect;
@@ -134,6 +137,14 @@ final class RosterLink {
         deliverAt = Math.min(
                 deliverAt, Math.min(now + wait, Math.max(now, result.next().at())));
         results.add(result);
+    }
+
+    /** Gives up turns and an exchange that will never end. The roster hands out those turns again. */
+    void dropLost(long now) {
+        isUnsettled |= running.values().removeIf(RunningTurn::isAbandoned);
+        if (exchange != null && now - exchange.here().since().toEpochMilli() > ANSWER_MILLIS) {
+            repeat();
+        }
     }
 
     void cancelWaiting() {

@@ -44,6 +44,8 @@ final class RunningTurn<S> implements Turn {
 
     private volatile Tasks.@Nullable Result result;
 
+    private volatile boolean isAbandoned;
+
     RunningTurn(WorkerKind<S> kind, int roster, WorkerSnapshot worker, InstantSource clock) {
         this.roster = roster;
         this.kind = kind;
@@ -147,6 +149,15 @@ final class RunningTurn<S> implements Turn {
     private long epochNanos() {
         Instant now = clock.instant();
         return now.getEpochSecond() * 1_000_000_000 + now.getNano();
+    }
+
+    /** Notes that no result will come, as the thread ends with an error. Needs no memory. */
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
     }
 
     /** Prevents the attempt, and returns false if it has begun. */

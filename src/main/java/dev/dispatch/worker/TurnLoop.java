@@ -37,6 +37,11 @@ final class TurnLoop<S> {
     /** How soon a turn begins that somebody at another center has made due. */
     private static final long SWEEP_MILLIS = 100;
 
+    /** Sweeps of many kinds can overload the partition threads. Each waits for a multiple of the time of the last one, up to a limit. */
+    private static final int SWEEP_BACKOFF = 10;
+
+    private static final long MAX_SWEEP_MILLIS = 2_000;
+
     private static final long STEP_MILLIS = 2;
     private static final long RETRY_MILLIS = 20;
     private static final long CHECK_MILLIS = 1_000;
@@ -64,6 +69,10 @@ final class TurnLoop<S> {
     private int largestRoster;
     private long nextToken;
     private long sweptAt;
+    private Set<Integer> sweptRosters = Set.of();
+    private long askedAt;
+    private long askAfterMillis;
+    private boolean wasCutShort;
     private long checkedAt;
     private long failedAt;
 
@@ -151,14 +160,27 @@ final class TurnLoop<S> {
 
     /** Returns how long nothing is to do, in milliseconds. The wall clock may have stepped back since the last call. */
     long step() {
+        if (wasCutShort) {
+            // An error may have dropped an exchange or turns on their way
+            rosters.values().forEach(RosterLink::repeat);
+            rosters.values().forEach(RosterLink::cancelWaiting);
+        }
+        wasCutShort = true;
+        long pause = decide();
+        wasCutShort = false;
+        return pause;
+    }
+
+    private long decide() {
         isBusy = false;
         for (Runnable message = messages.poll(); message != null; message = messages.poll()) {
             message.run();
         }
         long now = clock.millis();
         for (RunningTurn<?> turn = threads.takeEnded(now); turn != null; turn = threads.takeEnded(now)) {
-            metrics.count(turn, now);
+            turn.abandon(); // counts only if the next line fails
             Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isDraining, now);
+            metrics.count(turn, now);
         }
         long pause = threads.grow(now) ? STEP_MILLIS : SWEEP_MILLIS;
         noticeSuspension();
@@ -231,6 +253,7 @@ final class TurnLoop<S> {
     private void check(long now) {
         if (Math.abs(now - checkedAt) >= CHECK_MILLIS) {
             checkedAt = now;
+            rosters.values().forEach(roster -> roster.dropLost(now));
             running().forEach(turn -> turn.enforceTimeout(now));
             long waitMillis = rosters.values().stream()
                     .mapToLong(roster -> roster.waitMillis(now))
@@ -264,6 +287,12 @@ final class TurnLoop<S> {
         Set<Integer> own = client.rosters().own();
         own.forEach(key -> rosters.computeIfAbsent(key, RosterLink::new));
         rosters.values().removeIf(roster -> roster.setOwn(own.contains(roster.key)));
+        if (own.equals(sweptRosters) && Math.abs(now - askedAt) < askAfterMillis) {
+            return;
+        }
+        sweptRosters = own;
+        askedAt = now;
+        askAfterMillis = MAX_SWEEP_MILLIS; // until the answer
         long token = nextToken;
         client.rosters()
                 .sweep(own)
@@ -272,13 +301,15 @@ final class TurnLoop<S> {
                             if (failure != null) {
                                 failures.handleError(failure);
                             } else {
-                                messages.add(() -> swept(reports, token));
+                                long tookMillis = clock.millis() - now;
+                                messages.add(() -> swept(reports, token, tookMillis));
                             }
                         },
                         HERE);
     }
 
-    private void swept(Map<Integer, SweepReport> reports, long token) {
+    private void swept(Map<Integer, SweepReport> reports, long token, long tookMillis) {
+        askAfterMillis = Math.min(MAX_SWEEP_MILLIS, SWEEP_BACKOFF * tookMillis);
         largestRoster =
                 reports.values().stream().mapToInt(SweepReport::workers).max().orElse(largestRoster);
         rosters.values().forEach(roster -> roster.swept(reports.get(roster.key), token));

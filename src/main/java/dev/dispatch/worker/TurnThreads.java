@@ -96,14 +96,18 @@ final class TurnThreads {
 
     private void work() {
         starting.decrementAndGet();
+        RunningTurn<?> turn = null;
         try {
-            for (RunningTurn<?> turn = waiting.poll(); turn != null; turn = waiting.poll()) {
+            for (turn = waiting.poll(); turn != null; turn = waiting.poll()) {
                 context.clear();
                 if (turn.run()) {
                     ended.add(turn);
                 }
             }
         } finally {
+            if (turn != null) {
+                turn.abandon();
+            }
             busy.decrementAndGet();
             idle.run();
         }

@@ -1,10 +1,12 @@
 package dev.dispatch.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.dispatch.state.StateCodec.Decoded;
 import java.nio.charset.StandardCharsets;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -101,6 +103,16 @@ class StateCodecTests {
         assertThat(written.apply("A X")).isEqualTo("A1 X2");
         assertThat(written.apply("B X")).isEqualTo("B2 X");
         assertThat(written.apply("X A B")).isEqualTo("X A1 B2");
+    }
+
+    @Test
+    void timestampThatWouldLoseItsMicrosecondsIsRefused() {
+        StateCodec<Timestamp> codec = new StateCodec<>(mapper, mapper.constructType(Timestamp.class));
+        Timestamp millis = Timestamp.from(Instant.parse("2027-01-01T00:00:00.123Z"));
+        assertThat(codec.read(codec.write(millis)).state()).isEqualTo(millis);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> codec.write(Timestamp.from(Instant.parse("2027-01-01T00:00:00.123456Z"))))
+                .withMessageContaining("java.time");
     }
 
     @Test

@@ -52,23 +52,34 @@ class UnknownFieldsTests {
         for (int turn = 0; turn < 3; turn++) {
             state = turn(Site.class, state, site -> new Site(site.checks() + 1));
         }
-        assertThat(state).isEqualTo("{'checks':6,'dropped':1}");
+        assertThat(state).isEqualTo("{'checks':6,'polls':6,'dropped':1}");
     }
 
     @Test
-    void nameWinsOverAStaleAlias() {
+    void firstOfTwoNamesIsTheFreshOne() {
         record Sites(List<Site> all) {}
         assertThat(turn(Sites.class, "{'all':[{'checks':9,'polls':3},{'polls':3,'checks':8}]}", sites -> sites))
-                .isEqualTo("{'all':[{'checks':9},{'checks':8}]}");
+                .isEqualTo("{'all':[{'checks':9,'polls':9},{'checks':3,'polls':3}]}");
         assertThat(turn(Order.class, "{'payment':{'@type':'Card','amount':9,'sum':3}}", order -> order))
-                .isEqualTo("{'payment':{'@type':'Card','amount':9}}");
+                .isEqualTo("{'payment':{'@type':'Card','amount':9,'sum':9}}");
+    }
+
+    @Test
+    void renamedCounterCountsOnWhileBothVersionsTakeTurns() {
+        record OldSite(int polls) {}
+        String state = "{'checks':0}";
+        for (int round = 0; round < 3; round++) {
+            state = turn(Site.class, state, site -> new Site(site.checks() + 1));
+            state = turn(OldSite.class, state, site -> new OldSite(site.polls() + 1));
+        }
+        assertThat(turn(Site.class, state, site -> site)).isEqualTo("{'checks':6,'polls':6}");
     }
 
     @Test
     void renamedFieldKeepsWhatIsUnknownInsideIt() {
         record Box(@JsonAlias("old") Item item) {}
         assertThat(turn(Box.class, "{'old':{'id':1,'x':2}}", box -> new Box(new Item(5))))
-                .isEqualTo("{'item':{'id':5,'x':2}}");
+                .isEqualTo("{'item':{'id':5,'x':2},'old':{'id':5,'x':2}}");
     }
 
     @Test
@@ -171,7 +182,7 @@ class UnknownFieldsTests {
     void fieldsStayWithTheirSubtype() {
         String stored = "{'payment':{'x':2.50,'@type':'Card','amount':1}}";
         assertThat(turn(Order.class, stored, any -> new Order(new Card(5))))
-                .isEqualTo("{'payment':{'@type':'Card','amount':5,'x':2.50}}");
+                .isEqualTo("{'payment':{'@type':'Card','amount':5,'sum':5,'x':2.50}}");
         assertThat(turn(Order.class, stored, any -> new Order(new Cash(5))))
                 .isEqualTo("{'payment':{'@type':'Cash','amount':5}}");
     }
