@@ -22,7 +22,6 @@ public class DispatchApplication {
             "classpath:dispatch/,optional:file:./;optional:file:./config/;optional:file:./config/*/";
 
     public static void main(String[] args) {
-        UnreadErrors.install();
         ignoreSettingsOfOtherPrograms();
         PrecomputedBeans.switchOffIfUnfit(args);
         // Spring Boot would prepare parts in the background, among them a second JSON library, which only the API
@@ -33,6 +32,7 @@ public class DispatchApplication {
         if (System.getProperty(PARALLELISM) == null && Runtime.getRuntime().availableProcessors() <= 2) {
             System.setProperty(PARALLELISM, "2");
         }
+        UnreadErrors.install(); // only now: its waiting thread creates the common pool
         SpringApplication application = new SpringApplication(DispatchApplication.class);
         application.setDefaultProperties(Map.of("spring.config.location", SETTINGS));
         application.addInitializers(context -> UnreadLog.install());
