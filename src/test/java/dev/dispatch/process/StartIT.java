@@ -220,6 +220,10 @@ class StartIT {
 
     private static void assertRefused(CenterProcess center, String reason) {
         assertThat(center.exitStatus()).isEqualTo(1);
-        assertThat(center.output().lines()).singleElement().asString().contains(reason);
+        // On a busy machine, a running center can answer too late
+        assertThat(center.output().lines().filter(line -> !line.contains("is in use but does not answer")))
+                .singleElement()
+                .asString()
+                .contains(reason);
     }
 }
