@@ -1,7 +1,7 @@
 package dev.dispatch.bench.faults;
 
 import dev.dispatch.bench.cluster.Wait;
-import dev.dispatch.superhero.TurnRules;
+import dev.dispatch.center.superhero.TurnRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -8,7 +8,7 @@ import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.Snapshot;
 import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.cluster.Window;
-import dev.dispatch.superhero.TurnRules;
+import dev.dispatch.center.superhero.TurnRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.dispatch.bench.jmh;
 
-import dev.dispatch.roster.Placement;
-import dev.dispatch.roster.Roster;
-import dev.dispatch.roster.TurnReport;
-import dev.dispatch.superhero.Superhero;
-import dev.dispatch.superhero.TurnRules;
+import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.TurnReport;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.center.superhero.TurnRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

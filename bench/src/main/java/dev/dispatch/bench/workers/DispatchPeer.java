@@ -62,7 +62,7 @@ public final class DispatchPeer implements Callable<Integer> {
     private <S, W extends Worker<S>> void start(Class<W> type, W worker, IntFunction<S> firstState, TurnMetrics metrics)
             throws ClassNotFoundException, IOException {
         // not all auto-configurations, because the class path has the libraries of a center
-        Class<?> workers = Class.forName("dev.dispatch.worker.WorkersAutoConfiguration");
+        Class<?> workers = Class.forName("dev.dispatch.engine.boot.WorkersAutoConfiguration");
         ConfigurableApplicationContext application = new SpringApplicationBuilder(workers)
                 .web(WebApplicationType.NONE)
                 .initializers(

@@ -1,0 +1,109 @@
+package dev.dispatch.center.history;
+
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.map.IMap;
+import dev.dispatch.engine.cluster.BackgroundQuery;
+import dev.dispatch.engine.cluster.CenterReport;
+import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.cluster.TaskFailures;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.event.EventListener;
+import org.springframework.stereotype.Component;
+
+/**
+ * The last 15 minutes of every center, the same on every center. Read in the background, once per window and only on demand. Each center adds
+ * one sample per window, from its own reports.
+ */
+@Component
+@DependsOn("centers") // after a city is claimed, there is a data member to hold the map
+public class History {
+    static final String MAP = "history";
+
+    /** By then all centers should have written their sample of a window. */
+    private static final Duration WRITTEN_AFTER = Duration.ofMillis(1_500);
+
+    private static final Duration READ_TIMEOUT = Duration.ofMillis(500);
+    private static final Logger log = LoggerFactory.getLogger(History.class);
+
+    /** One entry for each city and window. */
+    private final IMap<String, Sample> samples;
+
+    private final LocalInstance center;
+    private final InstantSource clock;
+    private final BackgroundQuery<Timeline> query;
+    private volatile Timeline cached = new Timeline(0, new TreeMap<>());
+
+    /** The first report of the current window. */
+    private @Nullable CenterReport first;
+
+    private long lateMillis;
+
+    History(HazelcastInstance hazelcast, LocalInstance center, InstantSource clock, TaskFailures failures) {
+        this.samples = hazelcast.getMap(MAP);
+        this.center = center;
+        this.clock = clock;
+        this.query = new BackgroundQuery<>("history", Duration.ofSeconds(1), failures);
+    }
+
+    /** Returns the cached timeline. If it is stale, waits for a read, which times out after half a second. */
+    public Timeline latest() {
+        long window = Sample.windowAt(clock.millis() - WRITTEN_AFTER.toMillis()) - 1;
+        if (window == cached.window()) {
+            return cached;
+        }
+        return query.run(() -> cached = read(window), READ_TIMEOUT)
+                .exceptionally(failure -> cached)
+                .join();
+    }
+
+    private Timeline read(long window) {
+        return new Timeline(
+                window,
+                samples.values().stream()
+                        .filter(sample -> sample.window() <= window && sample.window() > window - Sample.WINDOWS)
+                        .sorted(Comparator.comparing(Sample::window))
+                        .collect(Collectors.groupingBy(Sample::city, TreeMap::new, Collectors.toList())));
+    }
+
+    @EventListener
+    synchronized void on(CenterReport report) {
+        lateMillis = Math.max(lateMillis, report.lateMillis());
+        if (first == null
+                || report.at().isBefore(first.at())) { // the clock goes back when a center joins another cluster
+            first = report;
+            return;
+        }
+        long window = Sample.windowAt(first.at().toEpochMilli());
+        if (Sample.windowAt(report.at().toEpochMilli()) != window) {
+            double seconds = Duration.between(first.at(), report.at()).toMillis() / 1e3;
+            double turnsPerSecond = (report.turns() - first.turns()) / seconds;
+            double fallsPerSecond = (report.fallen() - first.fallen()) / seconds;
+            add(new Sample(center.city(), window, report.heroes(), turnsPerSecond, fallsPerSecond, lateMillis));
+            first = report;
+            lateMillis = 0;
+        }
+    }
+
+    /** Adds a sample without blocking. Best effort: a failed write is not retried and leaves a gap in the chart. */
+    void add(Sample sample) {
+        try {
+            samples.setAsync(sample.city() + " " + sample.window(), sample).whenComplete((done, failure) -> {
+                if (failure != null) {
+                    log.debug("Could not write a sample; it may be lost", failure);
+                }
+            });
+        } catch (HazelcastException | HazelcastInstanceNotActiveException e) {
+            log.debug("Could not write a sample; dropping it", e);
+        }
+    }
+}

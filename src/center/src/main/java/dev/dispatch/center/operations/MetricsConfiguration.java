@@ -1,0 +1,82 @@
+package dev.dispatch.center.operations;
+
+import dev.dispatch.center.UnreadLog;
+import dev.dispatch.center.patrol.PatrolMetrics;
+import dev.dispatch.engine.cluster.AloneCheck;
+import dev.dispatch.engine.cluster.BackupSafety;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.roster.TurnReport.Lateness;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.prometheus.metrics.model.registry.Collector;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.DoubleStream;
+import org.springframework.boot.actuate.info.InfoContributor;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The metrics and info of this center; patrol and live updates register their own. None is tagged by hero: there can be a million. */
+@Configuration(proxyBeanMethods = false)
+class MetricsConfiguration {
+    @Bean
+    MeterBinder centerMetrics(Instances centers, BackupSafety backups, AloneCheck alone) {
+        return registry -> {
+            Gauge.builder("dispatch.center", () -> 1)
+                    .description("Always 1; the tag is the city of this center")
+                    .tag("city", centers.self().city())
+                    .register(registry);
+            Gauge.builder("dispatch.centers", () -> centers.all().size())
+                    .description("Centers in the cluster, as seen from here")
+                    .register(registry);
+            Gauge.builder("dispatch.center.alone", () -> alone.warning() == null ? 0 : 1)
+                    .description("1 if this center expects others and finds none, else 0")
+                    .register(registry);
+            Gauge.builder("dispatch.center.drained", () -> centers.self().state() == Instance.State.DRAINED ? 1 : 0)
+                    .description("1 if this center is drained, else 0")
+                    .register(registry);
+            Gauge.builder("dispatch.backups.safe", () -> backups.areBackupsSafe() ? 1 : 0)
+                    .description("1 if no backup is missing that a center could hold, else 0")
+                    .register(registry);
+            FunctionCounter.builder("dispatch.log.dropped", UnreadLog.DROPPED, AtomicLong::get)
+                    .description("Lines of the log that were dropped, because nobody read it")
+                    .baseUnit("lines")
+                    .register(registry);
+        };
+    }
+
+    /** Adds the identity of this center to {@code /actuator/info}. */
+    @Bean
+    InfoContributor centerInfo(LocalInstance self) {
+        return info -> info.withDetail(
+                "center",
+                Map.of("id", self.id(), "city", self.city(), "url", self.url(), "startedAt", self.startedAt()));
+    }
+
+    /** Exports the turn lateness. Rosters count turns into buckets, and Micrometer's histograms take only single values. */
+    @Bean
+    Collector turnLateness(PatrolMetrics patrol, PrometheusRegistry registry) {
+        DoubleStream bounds = Lateness.BOUNDS_MILLIS.stream().mapToDouble(millis -> millis / 1e3);
+        double[] upperBounds = DoubleStream.concat(bounds, DoubleStream.of(Double.POSITIVE_INFINITY))
+                .toArray();
+        Collector collector = () -> {
+            Lateness lateness = patrol.lateness();
+            return HistogramSnapshot.builder()
+                    .name("dispatch_turn_lateness_seconds")
+                    .help("Time from the deadline of a turn to the turn")
+                    .dataPoint(HistogramSnapshot.HistogramDataPointSnapshot.builder()
+                            .classicHistogramBuckets(ClassicHistogramBuckets.of(upperBounds, lateness.counts()))
+                            .sum(lateness.sumMillis() / 1e3)
+                            .build())
+                    .build();
+        };
+        registry.register(collector);
+        return collector;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.dispatch.center.patrol;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.FreezeDetector;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.cluster.member.LifecyclePhase;
+import dev.dispatch.engine.registry.PlannedTerminations;
+import dev.dispatch.engine.settings.DispatchProperties;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
+import org.springframework.stereotype.Component;
+
+/** Runs beats and the other tasks of the patrol while this center is a member. No exception ends a task. */
+@Component
+class PatrolLifecycle implements SmartLifecycle {
+    private final HazelcastInstance hazelcast;
+    private final PatrolLoop loop;
+    private final PlannedTerminations terminations;
+    private final TaskFailures failures;
+    private final Duration beat;
+    private final Duration sweep;
+    private final FreezeDetector freezeDetector;
+    private final ThreadPoolTaskScheduler tasks = new ThreadPoolTaskScheduler();
+    private volatile boolean running;
+
+    PatrolLifecycle(
+            HazelcastInstance hazelcast,
+            PatrolLoop loop,
+            PlannedTerminations terminations,
+            DispatchProperties properties,
+            TaskFailures failures) {
+        this.hazelcast = hazelcast;
+        this.loop = loop;
+        this.terminations = terminations;
+        this.failures = failures;
+        this.freezeDetector = new FreezeDetector(properties.cluster().failureDetection());
+        this.beat = properties.patrol().beat();
+        // twice in a turn interval, so that the first turn of a new hero is not late
+        this.sweep = Duration.ofMillis(
+                Math.min(1_000, Math.max(20, properties.hero().turnInterval().toMillis() / 2)));
+        tasks.setPoolSize(4); // a slow task delays no other
+        tasks.setThreadNamePrefix("patrol-");
+    }
+
+    @Override
+    public void start() {
+        BooleanSupplier isSuspended = freezeDetector.watch(hazelcast, loop::askOthers);
+        tasks.initialize();
+        schedule("beat", () -> beat(isSuspended), () -> Instant.now().plus(untilNextBeat(loop.untilDue(), beat)));
+        schedule("sweep", loop::sweep, () -> Instant.now().plus(sweep));
+        // All centers report at the same time, so a page changes once a second, not once per center
+        schedule("report", loop::report, () -> nextSecond(Instant.now()));
+        schedule("terminations", terminations::executeDue, () -> Instant.now().plusMillis(500));
+        running = true;
+    }
+
+    private void schedule(String task, Runnable work, Supplier<Instant> next) {
+        var unused =
+                tasks.schedule(new DelegatingErrorHandlingRunnable(work, failures.of(task)), context -> next.get());
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        tasks.shutdown();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return LifecyclePhase.PATROL;
+    }
+
+    private void beat(BooleanSupplier isSuspended) {
+        if (!isSuspended.getAsBoolean()) {
+            loop.beat();
+        }
+    }
+
+    /**
+     * The time to the next beat: {@code interval}, because a roster may arrive with overdue turns. An earlier beat that finds nothing due
+     * comes first if the next deadline would otherwise be missed by less than an interval.
+     */
+    static Duration untilNextBeat(Duration untilDue, Duration interval) {
+        boolean isBetweenBeats = untilDue.compareTo(interval) > 0 && untilDue.compareTo(interval.multipliedBy(2)) < 0;
+        return isBetweenBeats ? untilDue.minus(interval) : interval;
+    }
+
+    /** The first full second that is more than half a second away, because a timer can be early. */
+    static Instant nextSecond(Instant now) {
+        return now.plusMillis(1_500).truncatedTo(ChronoUnit.SECONDS);
+    }
+}

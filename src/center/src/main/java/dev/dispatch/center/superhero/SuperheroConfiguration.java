@@ -1,0 +1,19 @@
+package dev.dispatch.center.superhero;
+
+import dev.dispatch.engine.settings.DispatchProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+@Configuration(proxyBeanMethods = false)
+class SuperheroConfiguration {
+    @Bean
+    TurnRules rules(DispatchProperties properties) {
+        DispatchProperties.Hero hero = properties.hero();
+        return new TurnRules(
+                hero.turnInterval(),
+                hero.restProbability(),
+                hero.winProbability(),
+                hero.maxWound(),
+                hero.maxRecovery());
+    }
+}

@@ -1,0 +1,73 @@
+package dev.dispatch.center.web;
+
+import dev.dispatch.engine.registry.PlannedTerminations;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.util.UriUtils;
+
+/**
+ * A message that the next page shows once. A cookie carries it, because another center may serve that page; it holds a code
+ * and a subject instead of text, and the subject is escaped like any other input.
+ *
+ * @param subject the name or number that the text mentions
+ * @param undo the id of the planned termination, if the form planned one
+ * @param typed the name that was refused, to be corrected in the form
+ */
+public record FlashMessage(
+        FormResult result, String subject, @Nullable UUID undo, String typed) {
+    private static final String COOKIE = "flash";
+    private static final Duration MAX_AGE = Duration.ofSeconds(30);
+    /** In UTF-16 units, which take up to 9 bytes encoded; browsers accept cookies of 4096 bytes. */
+    private static final int MAX_LENGTH = 200;
+
+    public FlashMessage(FormResult result, String subject) {
+        this(result, subject, null, "");
+    }
+
+    /** The key of the text in {@code messages.properties}. */
+    public String message() {
+        return "flash." + result;
+    }
+
+    /** The grace period of a termination in seconds. */
+    public long grace() {
+        return PlannedTerminations.GRACE.toSeconds();
+    }
+
+    public void send(Cookies cookies) {
+        String id = undo == null ? "" : undo.toString();
+        String value = String.join(":", result.name(), encode(subject), id, encode(typed));
+        cookies.send(COOKIE, value, MAX_AGE);
+    }
+
+    /** Returns the message of a request, if it has one, and deletes the cookie. */
+    public static @Nullable FlashMessage receive(Cookies cookies) {
+        String value = cookies.read(COOKIE);
+        if (value == null) {
+            return null;
+        }
+        cookies.delete(COOKIE);
+        return parse(value);
+    }
+
+    private static @Nullable FlashMessage parse(String value) {
+        String[] parts = (value + ":::").split(":", -1);
+        try {
+            return new FlashMessage(
+                    FormResult.valueOf(parts[0]),
+                    UriUtils.decode(parts[1], StandardCharsets.UTF_8),
+                    parts[2].isEmpty() ? null : UUID.fromString(parts[2]),
+                    UriUtils.decode(parts[3], StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException e) {
+            return null; // not written by a center
+        }
+    }
+
+    private static String encode(String text) {
+        int end = Math.min(MAX_LENGTH, text.length());
+        boolean splitsPair = end < text.length() && Character.isSurrogatePair(text.charAt(end - 1), text.charAt(end));
+        return UriUtils.encode(text.substring(0, splitsPair ? end - 1 : end), StandardCharsets.UTF_8);
+    }
+}

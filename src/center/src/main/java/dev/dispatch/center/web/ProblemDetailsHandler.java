@@ -1,0 +1,129 @@
+package dev.dispatch.center.web;
+
+import dev.dispatch.engine.registry.InsufficientMemoryException;
+import dev.dispatch.engine.registry.NameTakenException;
+import dev.dispatch.registry.RegistryUnavailableException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.HttpStatusCode;
+import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
+import org.springframework.http.converter.HttpMessageNotReadableException;
+import org.springframework.web.bind.annotation.ControllerAdvice;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.context.request.ServletWebRequest;
+import org.springframework.web.context.request.WebRequest;
+import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
+
+/**
+ * Maps exceptions to problem details, or for browsers to the page of {@link ErrorPageController}. Details of some of
+ * Spring's exceptions are in {@code messages.properties}. Unexpected exceptions are not handled here: Tomcat logs them and
+ * answers 500.
+ */
+@ControllerAdvice
+class ProblemDetailsHandler extends ResponseEntityExceptionHandler {
+    @ExceptionHandler
+    @Nullable
+    ResponseEntity<Object> nameTaken(NameTakenException e, WebRequest request) {
+        return problem(e, HttpStatus.CONFLICT, e.getMessage(), new HttpHeaders(), request);
+    }
+
+    @ExceptionHandler
+    @Nullable
+    ResponseEntity<Object> unavailable(RegistryUnavailableException e, WebRequest request) {
+        HttpHeaders headers = new HttpHeaders();
+        headers.set(HttpHeaders.RETRY_AFTER, "1");
+        return problem(e, HttpStatus.SERVICE_UNAVAILABLE, e.getMessage(), headers, request);
+    }
+
+    @ExceptionHandler
+    @Nullable
+    ResponseEntity<Object> insufficientMemory(InsufficientMemoryException e, WebRequest request) {
+        return problem(e, HttpStatus.INSUFFICIENT_STORAGE, e.getMessage(), new HttpHeaders(), request);
+    }
+
+    @Override
+    protected @Nullable ResponseEntity<Object> handleHttpMessageNotReadable(
+            HttpMessageNotReadableException e, HttpHeaders headers, HttpStatusCode status, WebRequest request) {
+        if (e.getCause() instanceof StreamConstraintsException) {
+            return problem(e, HttpStatus.CONTENT_TOO_LARGE, "The body is too large", headers, request);
+        }
+        return problem(e, status, describe(e.getCause()), headers, request);
+    }
+
+    @Override
+    protected @Nullable ResponseEntity<Object> handleExceptionInternal(
+            Exception e, @Nullable Object body, HttpHeaders headers, HttpStatusCode status, WebRequest request) {
+        ResponseEntity<Object> problem = super.handleExceptionInternal(e, body, headers, status, request);
+        ServletWebRequest web = (ServletWebRequest) request;
+        HttpServletResponse response = web.getResponse();
+        if (problem == null || response == null || !ErrorPageController.isHtml(web.getRequest())) {
+            return problem;
+        }
+        headers.forEach((name, values) -> values.forEach(value -> response.addHeader(name, value)));
+        try {
+            response.sendError(
+                    status.value(), problem.getBody() instanceof ProblemDetail detail ? detail.getDetail() : null);
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+        return null;
+    }
+
+    private @Nullable ResponseEntity<Object> problem(
+            Exception e, HttpStatusCode status, @Nullable String detail, HttpHeaders headers, WebRequest request) {
+        ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, detail);
+        return handleExceptionInternal(e, problem, headers, status, request);
+    }
+
+    /** Describes what is wrong with the JSON of a request, without the names of our classes. */
+    private static String describe(@Nullable Throwable cause) {
+        if (cause instanceof UnrecognizedPropertyException unknown) {
+            return "Unknown field '%s'; allowed: %s"
+                    .formatted(unknown.getPropertyName(), unknown.getKnownPropertyIds());
+        }
+        if (cause instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
+            return field(mismatch) + " must be " + expected(mismatch.getTargetType());
+        }
+        if (cause instanceof InputCoercionException) {
+            return "A number in the body is out of range";
+        }
+        if (cause instanceof StreamReadException syntax && syntax.getLocation() != null) {
+            return "The body is not valid JSON at line %d, column %d: %s"
+                    .formatted(
+                            syntax.getLocation().getLineNr(),
+                            syntax.getLocation().getColumnNr(),
+                            syntax.getOriginalMessage().replaceFirst(" \\(start marker.*", ""));
+        }
+        if (cause instanceof DatabindException other) {
+            return field(other) + ": " + other.getOriginalMessage();
+        }
+        return "The body must be one JSON object";
+    }
+
+    private static String field(JacksonException e) {
+        String path = e.getPath().stream()
+                .map(JacksonException.Reference::getPropertyName)
+                .collect(Collectors.joining("."));
+        return path.isEmpty() ? "The body" : "'" + path + "'";
+    }
+
+    private static String expected(Class<?> type) {
+        if (type == String.class) {
+            return "a string";
+        }
+        return type == int.class ? "a whole number" : "one JSON object";
+    }
+}

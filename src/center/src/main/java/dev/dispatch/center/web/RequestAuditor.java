@@ -1,0 +1,129 @@
+package dev.dispatch.center.web;
+
+import dev.dispatch.center.feed.AuditEntry;
+import dev.dispatch.center.feed.AuditEntry.Action;
+import dev.dispatch.center.feed.AuditEntry.Outcome;
+import dev.dispatch.center.feed.AuditTrail;
+import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.registry.InsufficientMemoryException;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.registry.RegistryUnavailableException;
+import io.github.bucket4j.Bucket;
+import jakarta.servlet.http.HttpServletRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.security.authentication.AnonymousAuthenticationToken;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.stereotype.Component;
+import org.springframework.util.StringUtils;
+
+/** Adds what the current request does to the {@link AuditTrail}. Does nothing without a password: there are no users then. */
+@Component
+public class RequestAuditor {
+    private static final int MAX_LENGTH = 200;
+
+    private final AuditTrail trail;
+    private final LocalInstance center;
+    private final InstantSource clock;
+    private final HttpServletRequest current;
+    private final boolean enabled;
+    private final Map<Action, Bucket> limits = new ConcurrentHashMap<>();
+    private final Map<Action, Integer> skipped = new ConcurrentHashMap<>();
+
+    RequestAuditor(
+            AuditTrail trail,
+            LocalInstance center,
+            InstantSource clusterClock,
+            HttpServletRequest current,
+            DispatchProperties properties) {
+        this.trail = trail;
+        this.center = center;
+        this.clock = clusterClock;
+        this.current = current;
+        this.enabled = properties.isLoginRequired();
+    }
+
+    public void add(Action action, String subject) {
+        add(user(), action, Outcome.SUCCESS, subject, "");
+    }
+
+    /** Adds a failure of the current user, like {@link #addFailure(String, Action, String)}. */
+    public void addFailure(Action action, String subject) {
+        addFailure(user(), action, subject);
+    }
+
+    /**
+     * Adds a failure. Anybody can cause them, so those of each action are rate limited: a burst of 20, then one every ten seconds, with the
+     * number of those that were skipped.
+     */
+    public void addFailure(String user, Action action, String subject) {
+        Bucket limit = limits.computeIfAbsent(action, unused -> rateLimit(20, Duration.ofSeconds(10)));
+        if (limit.tryConsume(1)) {
+            Integer others = skipped.remove(action);
+            add(user, action, Outcome.FAILURE, subject, others == null ? "" : ", after %d others".formatted(others));
+        } else {
+            skipped.merge(action, 1, Integer::sum);
+        }
+    }
+
+    /** Returns a limit that allows a burst, and then one in each interval. */
+    public static Bucket rateLimit(int burst, Duration interval) {
+        return Bucket.builder()
+                .addLimit(rate -> rate.capacity(burst).refillGreedy(1, interval))
+                .withNanosecondPrecision()
+                .build();
+    }
+
+    /**
+     * Runs a change and adds an entry, also if the cluster does not confirm the change.
+     *
+     * @param attempt the subject of the entry if the outcome is unknown
+     * @param subject returns the subject of a result; null if nothing was changed
+     */
+    public <T> T change(Action action, String attempt, Supplier<T> change, Function<T, @Nullable String> subject) {
+        T result;
+        try {
+            result = change.get();
+        } catch (InsufficientMemoryException e) {
+            throw e; // nothing has changed
+        } catch (RegistryUnavailableException e) {
+            add(user(), action, Outcome.UNKNOWN, attempt, ", outcome unknown: " + e.getMessage());
+            throw e;
+        }
+        String changed = subject.apply(result);
+        if (changed != null) {
+            add(action, changed);
+        }
+        return result;
+    }
+
+    private void add(String user, Action action, Outcome outcome, String subject, String details) {
+        if (enabled) {
+            trail.add(new AuditEntry(
+                    clock.instant(),
+                    printable(user),
+                    action,
+                    outcome,
+                    printable(subject) + details,
+                    printable(current.getRemoteAddr()),
+                    center.city()));
+        }
+    }
+
+    /** In filters, the request does not know its user. */
+    private static String user() {
+        Authentication user = SecurityContextHolder.getContext().getAuthentication();
+        return user == null || user instanceof AnonymousAuthenticationToken ? "nobody" : user.getName();
+    }
+
+    /** Clients and identity providers choose some of the texts, and must not forge lines of the log. */
+    private static String printable(String text) {
+        return StringUtils.truncate(text, MAX_LENGTH).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\u200C\\u200D]]", "?");
+    }
+}

@@ -1,0 +1,127 @@
+package dev.dispatch.center.web.console;
+
+import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.settings.StoreLocation;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The card of one center.
+ *
+ * @param share of all superheroes, in percent
+ * @param up time since its process started, in whole minutes, so that cards stay equal; null for a lost center
+ * @param backups whether its superheroes have all their backups
+ * @param heirs the cities to which its superheroes would move
+ * @param stored whether superheroes outlive the last center
+ */
+record CenterCard(
+        Instance center, long share, @Nullable Duration up, String backups, List<String> heirs, boolean stored) {
+    /** The cards of all present, joining and lost centers. */
+    static List<CenterCard> all(Sections from) {
+        List<Instance> present = from.centers().all();
+        Set<UUID> unsafe = from.backups().unsafe();
+        boolean stored = StoreLocation.of(from.properties()).isPresent();
+        Instant now = from.clusterClock().instant();
+        long heroes = present.stream().mapToLong(Instance::heroes).sum();
+        long holders = present.stream()
+                .filter(center -> center.state() != Instance.State.DRAINED)
+                .count();
+        return Stream.of(present, from.centers().joining(), from.centers().lost())
+                .flatMap(List::stream)
+                .map(center -> {
+                    boolean lost = center.state() == Instance.State.LOST;
+                    return new CenterCard(
+                            center,
+                            lost || heroes == 0 ? 0 : Math.round(100.0 * center.heroes() / heroes),
+                            lost
+                                    ? null
+                                    : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
+                            holders == 1 || center.state() == Instance.State.DRAINED ? "None" : backups(unsafe, center),
+                            from.centers().heirs(center.id()).stream()
+                                    .map(Instance::city)
+                                    .toList(),
+                            stored);
+                })
+                .toList();
+    }
+
+    /** Of the centers with missing backups, which may be unknown yet. */
+    private static String backups(@Nullable Set<UUID> unsafe, Instance center) {
+        if (unsafe == null) {
+            return "Unknown";
+        }
+        return unsafe.contains(center.id()) ? "Syncing" : "Up to date";
+    }
+
+    /** The state as a label and CSS class. */
+    public String state() {
+        return center.state().name().toLowerCase(Locale.ROOT);
+    }
+
+    public boolean isLost() {
+        return center.state() == Instance.State.LOST;
+    }
+
+    /** Whether it reports metrics: joining and lost centers do not. */
+    public boolean isRunning() {
+        return center.state() != Instance.State.JOINING && !isLost();
+    }
+
+    /** Whether a shutdown would leave no center with superheroes. */
+    public boolean isLast() {
+        return heirs.isEmpty() && center.state() != Instance.State.DRAINED;
+    }
+
+    public boolean isLinked() {
+        return isRunning() && !center.url().isEmpty();
+    }
+
+    /** Coarse, so that the card is not pushed every second. */
+    public String uptime() {
+        if (up == null) {
+            return "";
+        }
+        if (up.toHours() < 1) {
+            return up.toMinutes() < 1 ? "< 1 min" : up.toMinutes() + " min";
+        }
+        return up.toDays() < 1
+                ? up.toHours() + " h " + up.toMinutesPart() + " min"
+                : up.toDays() + " d " + up.toHoursPart() + " h";
+    }
+
+    /** The CPU usage in percent of one core. */
+    public String cpu() {
+        int decimals = center.cores() < 0.095 ? 1 : 0;
+        return String.format(Locale.ROOT, "%." + decimals + "f %% of a core", center.cores() * 100);
+    }
+
+    /** What a shutdown or a drain would do. An estimate: partitions are spread evenly. */
+    public String consequence() {
+        String heroes = CountFormat.superheroes(center.heroes());
+        if (center.state() == Instance.State.DRAINED) {
+            return "This center is drained. It holds no superheroes.";
+        }
+        if (heirs.isEmpty()) {
+            return "This is the last center. Its %s will %s."
+                    .formatted(heroes, stored ? "continue when a center starts again" : "be lost");
+        }
+        String share = heirs.size() == 1 || center.heroes() <= heirs.size()
+                ? ""
+                : " (about %s each)".formatted(CountFormat.number(Math.round((double) center.heroes() / heirs.size())));
+        return "Its %s will move to %s%s and keep %s state."
+                .formatted(heroes, TakeoverBanner.list(heirs), share, center.heroes() == 1 ? "its" : "their");
+    }
+
+    /** The HTML {@code pattern} that matches the city. */
+    public String pattern() {
+        return "\\s*" + center.city().replaceAll("[\\\\^$.*+?()\\[\\]{}|/]", "\\\\$0") + "\\s*";
+    }
+}

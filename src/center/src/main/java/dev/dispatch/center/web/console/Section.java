@@ -1,0 +1,115 @@
+package dev.dispatch.center.web.console;
+
+import dev.dispatch.center.feed.FeedEvent;
+import dev.dispatch.center.web.EventTypes;
+import dev.dispatch.center.web.HeroView;
+import dev.dispatch.engine.roster.WorkerName;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.springframework.web.util.UriUtils;
+
+/**
+ * A part of a page that is kept up to date. One template renders it in the page and in each push. Sections with the same topic are
+ * the same.
+ *
+ * @param id of its element; also the name of its template and the first part of its topic
+ * @param query of its topic in canonical form; empty if it has none
+ * @param queriesMembers whether it queries other members, which can take ten seconds. Other sections read local data or give up quickly
+ * @param content reads the variables of its template
+ */
+public record Section(
+        String id, String query, boolean queriesMembers, Function<Sections, Map<String, Object>> content) {
+    private static final int EVENTS = 20;
+    private static final Duration TAKEOVER_SHOWN = Duration.ofSeconds(30);
+
+    /** The sections of the page of the cluster that look the same in every view. */
+    static final List<Section> COMMON = List.of(
+            new Section(
+                    "centers",
+                    "",
+                    false,
+                    from -> Map.of(
+                            "centers",
+                            CenterCard.all(from),
+                            "unsaved",
+                            from.store().failure() != null,
+                            "alone",
+                            Objects.requireNonNullElse(from.alone().warning(), ""),
+                            "shortage",
+                            from.centers().areEnough() ? "" : from.centers().shortage())),
+            new Section("takeover", "", false, from -> {
+                var latest = from.centers().takeoverSummary(TAKEOVER_SHOWN);
+                return Map.of("takeover", latest.map(TakeoverBanner::of).orElse(TakeoverBanner.EMPTY));
+            }),
+            new Section(
+                    "charts",
+                    "",
+                    false,
+                    from -> Map.of("charts", Chart.all(from.history().latest()))));
+
+    /** The latest events of some types; of all types if the set is empty. */
+    static Section events(Set<FeedEvent.Type> types) {
+        String query = types.isEmpty() ? "" : "type=" + EventTypes.join(types);
+        return new Section(
+                "events", query, false, from -> Map.of("events", from.feed().latest(EVENTS, types)));
+    }
+
+    static Section heroes(HeroView view) {
+        return new Section(
+                "heroes",
+                view.query(),
+                true,
+                from -> Map.of("heroes", HeroTable.of(view, from), "templates", from.templates()));
+    }
+
+    static Section hero(String typedName) {
+        String name = WorkerName.normalize(typedName);
+        return new Section(
+                "hero",
+                "name=" + UriUtils.encode(name, StandardCharsets.UTF_8),
+                true,
+                from -> Map.of(
+                        "hero",
+                        HeroDetails.of(name, from),
+                        "centers",
+                        from.centers().all()));
+    }
+
+    /**
+     * The section of a topic. The query of the topic need not be canonical.
+     *
+     * @throws IllegalArgumentException if the topic does not exist or its query is malformed; the message says what is allowed
+     */
+    public static Section ofTopic(String topic) {
+        String[] parts = topic.split("\\?", 2);
+        for (Section common : COMMON) {
+            if (common.topic().equals(parts[0])) {
+                return common;
+            }
+        }
+        Map<String, String> query = HeroView.parameters(parts.length == 1 ? "" : parts[1]);
+        return switch (parts[0]) {
+            case "/topic/events" -> events(EventTypes.parse(query.getOrDefault("type", "")));
+            case "/topic/heroes" -> heroes(HeroView.of(query));
+            case "/topic/hero" -> hero(query.getOrDefault("name", ""));
+            default ->
+                throw new IllegalArgumentException(COMMON.stream()
+                        .map(Section::topic)
+                        .collect(Collectors.joining(
+                                ", ",
+                                "The topics are ",
+                                ", /topic/events?type=…, /topic/heroes?… and /topic/hero?name=…")));
+        };
+    }
+
+    /** The STOMP destination of its pushes. */
+    public String topic() {
+        return "/topic/" + id + (query.isEmpty() ? "" : "?" + query);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.dispatch.center.web.console;
+
+import dev.dispatch.center.feed.EventFeed;
+import dev.dispatch.center.history.History;
+import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.cluster.AloneCheck;
+import dev.dispatch.engine.cluster.BackupSafety;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.registry.HeroRegistry;
+import dev.dispatch.engine.registry.PlannedTerminations;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.EndedHeroes;
+import dev.dispatch.engine.store.StoreStatus;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import org.springframework.stereotype.Component;
+
+/** Queries and renders the sections of pages. Each {@link Section} reads its content from the components of this record. */
+@Component
+public record Sections(
+        Instances centers,
+        BackupSafety backups,
+        AloneCheck alone,
+        History history,
+        HeroRegistry registry,
+        PlannedTerminations terminations,
+        EventFeed feed,
+        TurnRules rules,
+        StoreStatus store,
+        EndedHeroes ended,
+        DispatchProperties properties,
+        InstantSource clusterClock,
+        TemplateRenderer templates) {
+    private static final TemplateFunctions FUNCTIONS = new TemplateFunctions();
+
+    /** The HTML of a section, the same for every user: it holds no token. Equal models have the same HTML. */
+    public String render(Section section, Map<String, Object> model) {
+        return templates.render("sections/" + section.id(), model);
+    }
+
+    /** The HTML of the notice that a section is out of date. */
+    public String late(Section section) {
+        return templates.render("sections/late", Map.of("section", section.id()));
+    }
+
+    /** The model that the template of a section needs. */
+    public Map<String, Object> model(Section section) {
+        Map<String, Object> model = new HashMap<>(section.content().apply(this));
+        model.put(section.id() + "Topic", section.topic());
+        model.put("fn", FUNCTIONS);
+        model.put("curl", new CurlCommand(centers.self().url(), properties.isLoginRequired()));
+        model.put("grace", PlannedTerminations.GRACE.toSeconds());
+        return model;
+    }
+}

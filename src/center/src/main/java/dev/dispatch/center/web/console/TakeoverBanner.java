@@ -1,0 +1,53 @@
+package dev.dispatch.center.web.console;
+
+import dev.dispatch.center.superhero.CountFormat;
+import dev.dispatch.engine.cluster.TakeoverSummary;
+import dev.dispatch.engine.roster.Placement;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The banner about superheroes that recently moved.
+ *
+ * @param cities that it names
+ */
+record TakeoverBanner(String reason, String text, List<String> cities) {
+    static final TakeoverBanner EMPTY = new TakeoverBanner("", "", List.of());
+
+    static TakeoverBanner of(TakeoverSummary summary) {
+        String from = list(summary.from());
+        String to = list(summary.to());
+        String reason = describe(summary.reason(), from, to);
+        String text = "%s moved from %s to %s, %s%s."
+                .formatted(
+                        CountFormat.superheroes(summary.heroes()),
+                        from,
+                        to,
+                        CountFormat.lateness(summary.gapMillis()),
+                        summary.complete() ? ", none lost" : "");
+        return new TakeoverBanner(
+                reason.isEmpty() ? "" : reason + ".",
+                text,
+                Stream.concat(summary.from().stream(), summary.to().stream()).toList());
+    }
+
+    /** Why superheroes moved from one place to another; empty if unknown. */
+    static String describe(Placement.Reason reason, String from, String to) {
+        return switch (reason) {
+            case CRASH -> from + " was lost";
+            case LEAVE -> from + " left";
+            case DRAIN -> from + " was drained";
+            case REBALANCE -> to + " joined";
+            case MERGE -> from + " rejoined after a split";
+            case OTHER -> "";
+        };
+    }
+
+    /** Such as "Gotham, Metropolis and Capitol". */
+    static String list(List<String> cities) {
+        int last = cities.size() - 1;
+        return last < 1
+                ? String.join("", cities)
+                : String.join(", ", cities.subList(0, last)) + " and " + cities.get(last);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.dispatch.center.web.security;
+
+import dev.dispatch.engine.settings.DispatchProperties;
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.springframework.stereotype.Component;
+
+/** The hosts that requests to this center may address. DNS rebinding needs a name, so all addresses are safe. */
+@Component
+public class AllowedHosts {
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[(0*:)*:?0*1]");
+    private static final Pattern ADDRESS = Pattern.compile("[\\d.]+|\\[.*]");
+
+    private final Set<String> configured = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    private final Set<String> own = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+
+    AllowedHosts(DispatchProperties properties) {
+        configured.addAll(properties.allowedHosts());
+        if (properties.publicUrl() != null) {
+            configured.add(URI.create(properties.publicUrl()).getHost());
+        }
+        own.add(properties.bindAddress());
+        try {
+            own.add(InetAddress.getLocalHost().getHostName());
+        } catch (UnknownHostException e) {
+            // this machine has no host name
+        }
+    }
+
+    /**
+     * Whether a request addresses an IP address, a loopback name, a configured name, that of the public URL, that of the bind address or that
+     * of this machine.
+     */
+    boolean allow(HttpServletRequest request) {
+        String name = request.getServerName();
+        return allowInBrowsers(request)
+                || own.contains(name)
+                || ADDRESS.matcher(name).matches();
+    }
+
+    /** Whether the host of a request is a loopback name or a configured one. Browsers outside a container use these. */
+    boolean allowInBrowsers(HttpServletRequest request) {
+        String name = request.getServerName();
+        return isLoopback(name.toLowerCase(Locale.ROOT)) || configured.contains(name);
+    }
+
+    public static boolean isLoopback(String name) {
+        return LOOPBACK.matcher(name).matches();
+    }
+}

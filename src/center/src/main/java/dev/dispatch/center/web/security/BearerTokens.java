@@ -1,0 +1,64 @@
+package dev.dispatch.center.web.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.security.MessageDigest;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.oauth2.core.DefaultOAuth2AuthenticatedPrincipal;
+import org.springframework.security.oauth2.core.OAuth2AuthenticatedPrincipal;
+import org.springframework.security.oauth2.jwt.Jwt;
+import org.springframework.security.oauth2.jwt.JwtDecoder;
+import org.springframework.security.oauth2.jwt.JwtDecoderInitializationException;
+import org.springframework.security.oauth2.jwt.JwtException;
+import org.springframework.security.oauth2.server.resource.introspection.BadOpaqueTokenException;
+import org.springframework.security.oauth2.server.resource.introspection.OpaqueTokenIntrospector;
+import org.springframework.security.oauth2.server.resource.web.BearerTokenResolver;
+
+/**
+ * The bearer tokens of programs.
+ *
+ * @param monitoring the token that grants the {@link Role#MONITOR}
+ * @param provider verifies the tokens of an identity provider
+ * @param rolesClaim the claim that has the role in these
+ */
+record BearerTokens(@Nullable String monitoring, @Nullable JwtDecoder provider, String rolesClaim)
+        implements BearerTokenResolver, OpaqueTokenIntrospector {
+    private static final String BEARER = "Bearer ";
+
+    /** Allows more characters than Spring's resolver, because {@code DISPATCH_MONITORING_TOKEN} does. */
+    @Override
+    public @Nullable String resolve(HttpServletRequest request) {
+        String sent = request.getHeader(HttpHeaders.AUTHORIZATION);
+        return sent != null && sent.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? sent.substring(BEARER.length())
+                : null;
+    }
+
+    boolean isForMonitoring(String token) {
+        return monitoring != null && MessageDigest.isEqual(token.getBytes(UTF_8), monitoring.getBytes(UTF_8));
+    }
+
+    @Override
+    public OAuth2AuthenticatedPrincipal introspect(String token) {
+        if (isForMonitoring(token)) {
+            return new DefaultOAuth2AuthenticatedPrincipal(
+                    "monitor", Map.of("active", true), AuthorityUtils.createAuthorityList(Role.MONITOR.authority()));
+        }
+        if (provider == null) {
+            throw new BadOpaqueTokenException("unknown token");
+        }
+        try {
+            Jwt jwt = provider.decode(token);
+            String name = Objects.requireNonNullElse(jwt.getSubject(), "somebody");
+            return new DefaultOAuth2AuthenticatedPrincipal(
+                    name + " (token)", jwt.getClaims(), Role.in(jwt.getClaims(), rolesClaim));
+        } catch (JwtException | JwtDecoderInitializationException e) { // also if the provider does not answer
+            throw new BadOpaqueTokenException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

@@ -1,0 +1,294 @@
+package dev.dispatch.center.web.security;
+
+import dev.dispatch.center.web.RequestAuditor;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StartRefusedException;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.security.autoconfigure.actuate.web.servlet.EndpointRequest;
+import org.springframework.boot.security.oauth2.server.resource.autoconfigure.OAuth2ResourceServerProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpStatus;
+import org.springframework.security.access.AccessDeniedException;
+import org.springframework.security.access.hierarchicalroles.RoleHierarchy;
+import org.springframework.security.access.hierarchicalroles.RoleHierarchyImpl;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.authentication.event.AuthenticationFailureBadCredentialsEvent;
+import org.springframework.security.config.annotation.web.builders.HttpSecurity;
+import org.springframework.security.config.annotation.web.configurers.AbstractHttpConfigurer;
+import org.springframework.security.config.annotation.web.configurers.AuthorizeHttpRequestsConfigurer;
+import org.springframework.security.config.http.SessionCreationPolicy;
+import org.springframework.security.config.observation.SecurityObservationSettings;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.AuthenticationException;
+import org.springframework.security.core.authority.AuthorityUtils;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextImpl;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.core.userdetails.UserDetailsService;
+import org.springframework.security.crypto.password.MessageDigestPasswordEncoder;
+import org.springframework.security.crypto.password.PasswordEncoder;
+import org.springframework.security.oauth2.jwt.JwtDecoder;
+import org.springframework.security.oauth2.server.resource.web.authentication.BearerTokenAuthenticationFilter;
+import org.springframework.security.provisioning.InMemoryUserDetailsManager;
+import org.springframework.security.web.SecurityFilterChain;
+import org.springframework.security.web.authentication.session.NullAuthenticatedSessionStrategy;
+import org.springframework.security.web.context.SecurityContextHolderFilter;
+import org.springframework.security.web.csrf.CsrfException;
+import org.springframework.security.web.csrf.CsrfFilter;
+import org.springframework.security.web.csrf.MissingCsrfTokenException;
+import org.springframework.security.web.firewall.HttpFirewall;
+import org.springframework.security.web.firewall.StrictHttpFirewall;
+import org.springframework.security.web.util.matcher.AndRequestMatcher;
+import org.springframework.security.web.util.matcher.NegatedRequestMatcher;
+import org.springframework.security.web.util.matcher.RequestMatcher;
+import org.springframework.web.filter.RequestContextFilter;
+
+/**
+ * Lets everybody read heroes, centers and events; with a password set, only a {@link Role#DISPATCHER} may change anything. The server
+ * keeps no sessions, so that every center accepts the forms and logins of every other.
+ */
+@Configuration(proxyBeanMethods = false)
+class SecurityConfiguration {
+    private static final RequestMatcher READ = new NegatedRequestMatcher(CsrfFilter.DEFAULT_CSRF_MATCHER);
+    private static final Authentication MONITOR = UsernamePasswordAuthenticationToken.authenticated(
+            "monitor", null, AuthorityUtils.createAuthorityList(Role.MONITOR.authority()));
+
+    private final DispatchProperties properties;
+    private final ObjectProvider<OidcLogin> providers;
+    private final BearerTokens tokens;
+    private final LoginCookies logins;
+    private final LoginThrottle throttle;
+    private final HostAndOriginFilter origins;
+    private final AuditFilter audit;
+
+    SecurityConfiguration(
+            AllowedHosts hosts,
+            Instances centers,
+            DispatchProperties properties,
+            ObjectProvider<OidcLogin> providers,
+            ObjectProvider<JwtDecoder> decoders,
+            ObjectProvider<OAuth2ResourceServerProperties> resourceServer,
+            LoginCookies logins,
+            CsrfCookies csrfTokens,
+            RequestAuditor audit,
+            MeterRegistry meters) {
+        this.properties = properties;
+        this.providers = providers;
+        JwtDecoder decoder = decoders.getIfAvailable();
+        if ((providers.getIfAvailable() != null || decoder != null) && !properties.isLoginRequired()) {
+            throw new StartRefusedException(
+                    "An identity provider needs a DISPATCH_PASSWORD too: without one, everybody may do everything");
+        }
+        if (decoder != null
+                && resourceServer.getObject().getJwt().getAudiences().stream().allMatch(String::isBlank)) {
+            throw new StartRefusedException(
+                    "SPRING_SECURITY_OAUTH2_RESOURCESERVER_JWT_AUDIENCES is not set: tokens for other programs would be accepted");
+        }
+        this.tokens = new BearerTokens(
+                properties.monitoring().token(), decoder, properties.oidc().rolesClaim());
+        this.logins = logins;
+        this.throttle = new LoginThrottle(meters, tokens);
+        this.origins = new HostAndOriginFilter(hosts, centers, csrfTokens, properties);
+        this.audit = new AuditFilter(audit);
+    }
+
+    /** Programs send their password or token with each request. */
+    @Bean
+    @Order(1)
+    SecurityFilterChain apiSecurity(HttpSecurity http) {
+        secure(http.securityMatchers(api -> api.requestMatchers("/api/**", "/actuator/**")
+                        .requestMatchers(EndpointRequest.toAnyEndpoint())))
+                .csrf(AbstractHttpConfigurer::disable) // HostAndOriginFilter rejects requests of other sites
+                .headers(headers -> headers.contentSecurityPolicy(
+                        policy -> policy.policyDirectives("default-src 'none'; frame-ancestors 'none'")))
+                .logout(AbstractHttpConfigurer::disable)
+                .addFilterBefore(this::identifyReader, BearerTokenAuthenticationFilter.class);
+        if (properties.isLoginRequired()) {
+            http.httpBasic(basic -> basic.authenticationEntryPoint(SecurityConfiguration::askForPassword))
+                    .oauth2ResourceServer(
+                            server -> server.authenticationEntryPoint(SecurityConfiguration::askForPassword)
+                                    .bearerTokenResolver(tokens)
+                                    .opaqueToken(opaque -> opaque.introspector(tokens)))
+                    .exceptionHandling(
+                            errors -> errors.authenticationEntryPoint(SecurityConfiguration::askForPassword));
+        }
+        return http.build();
+    }
+
+    /**
+     * Accepts the login of a browser for reads: other sites cannot see the answer. If monitoring is open, everybody else is a monitor. Spring
+     * adds these authorities to those of a bearer token, so a user whose token has no role is a monitor too.
+     */
+    private void identifyReader(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        HttpServletRequest http = (HttpServletRequest) request;
+        if (READ.matches(http)) {
+            Authentication user = properties.isLoginRequired() ? logins.user() : MONITOR;
+            if (user == null && properties.monitoring().open()) {
+                user = MONITOR;
+            }
+            if (user != null) {
+                SecurityContextHolder.setContext(new SecurityContextImpl(user));
+            }
+        }
+        chain.doFilter(request, response);
+    }
+
+    @Bean
+    SecurityFilterChain pageSecurity(
+            HttpSecurity http, SecurityHeaders headers, CsrfCookies csrfTokens, LoginController loginPage) {
+        secure(http)
+                .headers(headers::configurePages)
+                .csrf(csrf -> csrf.csrfTokenRepository(csrfTokens)
+                        .ignoringRequestMatchers(HostAndOriginFilter::replacesToken)
+                        // a login would replace the token, which other open pages use
+                        .sessionAuthenticationStrategy(new NullAuthenticatedSessionStrategy()));
+        if (!properties.isLoginRequired()) {
+            return http.logout(AbstractHttpConfigurer::disable).build();
+        }
+        providers.ifAvailable(login -> login.configure(http, loginPage));
+        return http.securityContext(context -> context.securityContextRepository(logins))
+                .formLogin(form -> form.loginPage("/login")
+                        .successHandler(loginPage::loggedIn)
+                        .failureHandler(loginPage::failed))
+                .logout(logout -> logout.logoutSuccessHandler(loginPage::loggedOut))
+                .exceptionHandling(errors -> errors.authenticationEntryPoint(loginPage::requireLogin))
+                .build();
+    }
+
+    private HttpSecurity secure(HttpSecurity http) {
+        return http.authorizeHttpRequests(requests -> {
+                    if (properties.isLoginRequired()) {
+                        requireRoles(requests);
+                    } else {
+                        requests.anyRequest().permitAll();
+                    }
+                })
+                .sessionManagement(session -> session.sessionCreationPolicy(SessionCreationPolicy.STATELESS))
+                .requestCache(AbstractHttpConfigurer::disable)
+                .exceptionHandling(errors -> errors.accessDeniedHandler(SecurityConfiguration::deny))
+                .headers(SecurityHeaders::configure)
+                // the cookies need it, and a management server with its own port has none
+                .addFilterBefore(new RequestContextFilter(), SecurityContextHolderFilter.class)
+                .addFilterBefore(origins, CsrfFilter.class)
+                .addFilterBefore(new ParameterFilter(), CsrfFilter.class)
+                .addFilterBefore(throttle, CsrfFilter.class)
+                .addFilterAfter(audit, SecurityContextHolderFilter.class);
+    }
+
+    private static void requireRoles(
+            AuthorizeHttpRequestsConfigurer<HttpSecurity>.AuthorizationManagerRequestMatcherRegistry requests) {
+        requests.dispatcherTypeMatchers(DispatcherType.ERROR)
+                .permitAll()
+                // health hides its details from requests without a role
+                .requestMatchers(reads("health", "info", "centers"))
+                .permitAll()
+                .requestMatchers(reads("metrics", "prometheus", "sbom"))
+                .hasRole(Role.MONITOR.name())
+                .requestMatchers(reads("auditevents"))
+                .hasRole(Role.VIEWER.name())
+                .requestMatchers("/audit")
+                .hasRole(Role.VIEWER.name())
+                // for example a heap dump, which contains the password
+                .requestMatchers(EndpointRequest.toAnyEndpoint().excludingLinks())
+                .hasRole(Role.DISPATCHER.name())
+                .requestMatchers(READ)
+                .permitAll()
+                .anyRequest()
+                .hasRole(Role.DISPATCHER.name());
+    }
+
+    private static RequestMatcher reads(String... endpoints) {
+        return new AndRequestMatcher(READ, EndpointRequest.to(endpoints));
+    }
+
+    /** Asks for HTTP Basic; scripts get an unknown scheme, so that the browser shows no dialog of its own over the page. */
+    private static void askForPassword(
+            HttpServletRequest request, HttpServletResponse response, AuthenticationException exception)
+            throws IOException {
+        boolean script = "empty".equals(request.getHeader("Sec-Fetch-Dest"));
+        response.setHeader(
+                HttpHeaders.WWW_AUTHENTICATE,
+                (script ? "X-Basic" : "Basic") + " realm=\"Dispatch\", charset=\"UTF-8\"");
+        response.sendError(HttpStatus.UNAUTHORIZED.value(), LoginController.LOGIN_NEEDED + ", using HTTP Basic");
+    }
+
+    /** Refuses a request of a user who may only look, or a form without its token. */
+    private static void deny(HttpServletRequest request, HttpServletResponse response, AccessDeniedException denied)
+            throws IOException {
+        String reason = request.getRemoteUser() + " may not do this; it needs the role dispatcher";
+        if (denied instanceof MissingCsrfTokenException) {
+            reason = "The browser did not return the cookie of this page. Go back, reload the page and try again."
+                    + " If this message appears again, allow cookies for this site in the browser."
+                    + " Behind a proxy: it must send the scheme of the browser in X-Forwarded-Proto.";
+        } else if (denied instanceof CsrfException) {
+            reason = null; // the error page says that the form has expired
+        }
+        response.sendError(HttpStatus.FORBIDDEN.value(), reason);
+    }
+
+    @EventListener
+    void loginFailed(AuthenticationFailureBadCredentialsEvent failure) {
+        throttle.count(failure);
+    }
+
+    @Bean
+    static RoleHierarchy roles() {
+        return RoleHierarchyImpl.fromHierarchy("ROLE_DISPATCHER > ROLE_VIEWER > ROLE_MONITOR");
+    }
+
+    /** Turns off observations of single filters. They took 10 % of the time of a small request. */
+    @Bean
+    static SecurityObservationSettings noFilterObservations() {
+        return SecurityObservationSettings.noObservations();
+    }
+
+    /** Returns a service without users if no password is set; otherwise Spring Boot would create a user and log its password. */
+    @Bean
+    static UserDetailsService users(DispatchProperties properties, PasswordEncoder passwords) {
+        String password = properties.password();
+        return password == null
+                ? new InMemoryUserDetailsManager()
+                : new InMemoryUserDetailsManager(User.withUsername(DispatchProperties.USER)
+                        .password(passwords.encode(password))
+                        .roles(Role.DISPATCHER.name())
+                        .build());
+    }
+
+    /** A fast hash: the password is a setting in plain text, and a slow hash would let attackers exhaust the processor. */
+    @Bean
+    @SuppressWarnings("deprecation") // too weak for stored passwords
+    static PasswordEncoder passwords() {
+        return new MessageDigestPasswordEncoder("SHA-256");
+    }
+
+    /**
+     * Accepts every hero's name in a URL. The defaults protect applications whose access rules parse URLs differently than their
+     * controllers; here both match the same parsed segments.
+     */
+    @Bean
+    static HttpFirewall firewall() {
+        StrictHttpFirewall firewall = new StrictHttpFirewall();
+        firewall.setAllowUrlEncodedPercent(true);
+        firewall.setAllowUrlEncodedSlash(true);
+        firewall.setAllowUrlEncodedDoubleSlash(true);
+        firewall.setAllowUrlEncodedPeriod(true);
+        firewall.setAllowBackSlash(true);
+        firewall.setAllowSemicolon(true);
+        return firewall;
+    }
+}

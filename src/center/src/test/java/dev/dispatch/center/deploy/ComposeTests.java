@@ -1,0 +1,46 @@
+package dev.dispatch.center.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The Compose file, without an engine. */
+class ComposeTests {
+    private final Manifest compose = Manifest.in(Path.of("docker-compose.yml")).get(0);
+
+    @Test
+    void composePassesOnEverySettingThatAContainerCanUse() throws IOException {
+        List<String> settings = new ArrayList<>(KubernetesTests.variables());
+        settings.removeIf(name -> !name.startsWith("DISPATCH_"));
+        // the image sets port and address, each center needs a city of its own, and the store is PostgreSQL
+        settings.removeAll(List.of(
+                "DISPATCH_CITY",
+                "DISPATCH_PORT",
+                "DISPATCH_BIND_ADDRESS",
+                "DISPATCH_STORE_TYPE",
+                "DISPATCH_STORE_FILE"));
+
+        assertThat(compose.at("services.center.environment").propertyNames())
+                .containsExactlyInAnyOrderElementsOf(settings);
+    }
+
+    @Test
+    void composeNeedsBothPasswords() {
+        assertThat(compose.text("services.center.environment.DISPATCH_PASSWORD"))
+                .startsWith("${DISPATCH_PASSWORD:?");
+        assertThat(compose.text("services.center.environment.DISPATCH_STORE_PASSWORD"))
+                .startsWith("${DISPATCH_STORE_PASSWORD:?");
+    }
+
+    @Test
+    void portsArePublishedOnLoopbackOnly() {
+        assertThat(compose.at("services.center.ports").valueStream())
+                .hasSize(1)
+                .allMatch(port -> port.asString().startsWith("127.0.0.1:"));
+        assertThat(compose.at("services.postgres.ports").isMissingNode()).isTrue();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.dispatch.center.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.dispatch.center.process.Answer;
+import dev.dispatch.center.web.CenterTest;
+import dev.dispatch.center.web.Visitor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The alerts and dashboards in {@code deploy/observability}. */
+@CenterTest
+class ObservabilityTests {
+    private static final Path FOLDER = Path.of("deploy", "observability");
+    private static final Pattern METRIC = Pattern.compile("\\b(?:dispatch|jvm|process|system)_[a-z_]+");
+
+    private final Set<String> metrics;
+
+    ObservabilityTests(Visitor center) {
+        metrics = metricsIn(center.get("/actuator/prometheus").body());
+    }
+
+    /** An alert on an unknown metric would never fire. */
+    @Test
+    void alertsUseExistingMetrics() {
+        assertThat(rules("alerts.yml").map(rule -> rule.text("expr")))
+                .isNotEmpty()
+                .allSatisfy(this::knowsAllIn);
+    }
+
+    @Test
+    void documentedMetricsExist() throws IOException {
+        knowsAllIn(Files.readString(Path.of("docs", "operations.md")));
+    }
+
+    @Test
+    void panelsUseExistingMetrics() {
+        Manifest dashboard =
+                Manifest.in(FOLDER.resolve("grafana/dashboards/dispatch.json")).get(0);
+
+        assertThat(dashboard.each("panels").stream().flatMap(panel -> panel.each("targets").stream()))
+                .isNotEmpty()
+                .extracting(target -> target.text("expr"))
+                .allSatisfy(expression -> {
+                    assertThat(METRIC.matcher(expression).find()).isTrue();
+                    knowsAllIn(expression);
+                });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"check, config, prometheus.yml", "test, rules, alerts_test.yml"})
+    void promtoolAcceptsConfigurationAndAlertTestsPass(String verb, String subject, String file) {
+        boolean isInstalled =
+                Answer.of(Map.of(), "sh", "-c", "command -v promtool").status() == 0;
+        assumeTrue(isInstalled, "Needs promtool on the PATH, which comes with Prometheus");
+
+        Answer answer = Answer.of(Map.of(), "promtool", verb, subject, FOLDER + "/prometheus/" + file);
+
+        assertThat(answer.status()).as(answer.output()).isZero();
+    }
+
+    @Test
+    void everyAlertHasAUnitTest() throws IOException {
+        String tests = Files.readString(FOLDER.resolve("prometheus/alerts_test.yml"));
+
+        assertThat(Stream.concat(rules("alerts.yml"), rules("worker-alerts.yml"))
+                        .map(rule -> rule.text("alert")))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(tests).contains("alertname: " + name + "\n"));
+    }
+
+    private void knowsAllIn(String expression) {
+        assertThat(metrics).containsAll(metricsIn(expression));
+    }
+
+    private static Set<String> metricsIn(String text) {
+        return METRIC.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
+    }
+
+    private static Stream<Manifest> rules(String name) {
+        return Manifest.in(FOLDER.resolve("prometheus").resolve(name)).stream()
+                .flatMap(file -> file.each("groups").stream())
+                .flatMap(group -> group.each("rules").stream());
+    }
+}

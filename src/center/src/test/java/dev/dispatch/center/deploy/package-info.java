@@ -1,0 +1,5 @@
+/** Static checks of the files in {@code deploy}. */
+@NullMarked
+package dev.dispatch.center.deploy;
+
+import org.jspecify.annotations.NullMarked;

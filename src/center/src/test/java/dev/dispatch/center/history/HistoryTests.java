@@ -1,0 +1,95 @@
+package dev.dispatch.center.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.center.patrol.SharedClusterTest;
+import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.engine.cluster.CenterReport;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.testing.PatientWaits;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("cluster")
+class HistoryTests extends SharedClusterTest {
+    private static final Duration WINDOW = Duration.ofMillis(Sample.WINDOW_MILLIS);
+
+    @Test
+    void samplesOutliveTheirCenterForFifteenMinutes() {
+        gotham.heroes().enlist(300);
+        cluster.patrol(Duration.ofMillis(500));
+        sampleWindows(4);
+        History history = gotham.bean(History.class);
+        await().untilAsserted(() ->
+                assertThat(history.latest().samples()).containsOnlyKeys("Capitol", "Gotham", "Metropolis"));
+        List<Sample> written = Objects.requireNonNull(history.latest().samples().get("Capitol"));
+        assertThat(written).isNotEmpty();
+        assertThat(written.get(written.size() - 1).heroes()).isPositive();
+        cluster.awaitSafe();
+
+        cluster.center("Capitol").crash();
+        cluster.awaitSafe();
+        cluster.pass(WINDOW);
+
+        await().untilAsserted(() ->
+                assertThat(history.latest().samples().get("Capitol")).containsAll(written));
+        cluster.pass(WINDOW.multipliedBy(Sample.WINDOWS));
+        await().untilAsserted(() -> assertThat(history.latest().samples()).isEmpty());
+    }
+
+    @Test
+    void readsUseCacheWhenCenterDoesNotAnswer() {
+        sampleWindows(3);
+        History history = gotham.bean(History.class);
+        await().untilAsserted(() -> assertThat(history.latest().samples()).hasSize(3));
+        Timeline known = history.latest();
+
+        cluster.cut(gotham);
+        long start = System.nanoTime();
+        for (int window = 0; window < 2 * Sample.WINDOWS; window++) {
+            cluster.pass(WINDOW);
+            assertThat(history.latest()).isEqualTo(known);
+        }
+
+        // 90 s, if each call waited as long as the first
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PatientWaits.LIMIT);
+    }
+
+    @Test
+    void sampleHasRatesOfItsWindow() {
+        History history = new History(
+                gotham.hazelcast(), gotham.centers().self(), cluster.clock(), gotham.bean(TaskFailures.class));
+        long start = (Sample.windowAt(cluster.now()) + 1) * Sample.WINDOW_MILLIS;
+
+        history.on(report(start, 10, 100, 0, 999));
+        history.on(report(start + 2_000, 30, 200, 1, 7));
+        history.on(report(start + Sample.WINDOW_MILLIS, 20, 300, 2, 50));
+        history.on(report(start + 2 * Sample.WINDOW_MILLIS, 20, 300, 2, 60));
+        cluster.pass(Duration.ofSeconds(40));
+
+        await().untilAsserted(() -> assertThat(history.latest().samples().get("Gotham"))
+                .containsExactly(
+                        new Sample("Gotham", Sample.windowAt(start), 20, 20, 0.2, 999),
+                        new Sample("Gotham", Sample.windowAt(start) + 1, 20, 0, 0, 60)));
+
+        cluster.pass(Duration.ofMinutes(-1)); // the clock is set back
+        await().untilAsserted(() -> assertThat(history.latest().samples()).isEmpty());
+    }
+
+    private void sampleWindows(int windows) {
+        for (int window = 0; window < windows; window++) {
+            cluster.centers().forEach(TestCenter::report);
+            cluster.pass(WINDOW);
+        }
+        cluster.centers().forEach(TestCenter::report);
+    }
+
+    private static CenterReport report(long at, long heroes, long turns, long fallen, long lateMillis) {
+        return new CenterReport(Instant.ofEpochMilli(at), heroes, 0, turns, fallen, lateMillis);
+    }
+}

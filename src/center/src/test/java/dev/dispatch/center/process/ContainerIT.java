@@ -1,0 +1,374 @@
+package dev.dispatch.center.process;
+
+import static dev.dispatch.center.process.CenterContainer.PASSWORD;
+import static dev.dispatch.center.process.CenterContainer.docker;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The image and the Compose file, used as the documentation says, and faults of containers. Each test begins with three centers and all heroes. */
+@EnabledIf(value = "isDockerRunning", disabledReason = "Needs a Docker engine: run Maven through .ci/engine")
+@TestMethodOrder(OrderAnnotation.class)
+class ContainerIT {
+    @RegisterExtension
+    static final NetworkLock network = NetworkLock.ofContainers();
+
+    private static final String PROJECT = "dispatch-test";
+    private static final String IMAGE = "dispatch:test";
+    private static final int HEROES = 300;
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private static final Map<String, String> SETTINGS = new HashMap<>(Map.of(
+            "COMPOSE_PROJECT_NAME", PROJECT,
+            "COMPOSE_FILE", "docker-compose.yml:src/center/src/test/resources/docker-compose.test.yml",
+            "DISPATCH_IMAGE", IMAGE,
+            "DISPATCH_PASSWORD", PASSWORD,
+            "DISPATCH_STORE_PASSWORD", "also known to the tests",
+            // not the usual ports, where centers of a developer may run
+            "DISPATCH_PUBLISHED_PORTS", "19900-19920",
+            "DISPATCH_CLUSTER_DISCOVERY", "tcp",
+            "DISPATCH_HERO_TURN_INTERVAL", "1s",
+            // heroes that never fall
+            "DISPATCH_HERO_MAX_WOUND", "0"));
+
+    /** The oldest first, which is Hazelcast's master. */
+    private List<CenterContainer> centers = List.of();
+
+    private HeroSnapshot before = new HeroSnapshot(Instant.EPOCH, Map.of());
+
+    static boolean isDockerRunning() {
+        return Answer.of(Map.of(), "sh", "-c", "docker version").status() == 0;
+    }
+
+    /** Of the jar that was just built. */
+    @BeforeAll
+    static void buildTheImage() {
+        docker("build", "--build-arg", "JAR=built", "--tag", IMAGE, ".");
+    }
+
+    @AfterAll
+    static void removeEverything() {
+        // again when a call to the engine took too long
+        await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
+            compose("down", "--volumes");
+            assertThat(containers()).isEmpty();
+        });
+    }
+
+    @BeforeEach
+    void startThreeCentersWithHeroes() {
+        centers = up(3);
+        first().enlist(HEROES - first().census().heroes().size());
+        CenterApi.awaitBackups(centers.stream().map(CenterContainer::api).toList());
+        before = first().census();
+    }
+
+    @Test
+    void killedCenterIsTakenOverBeforeHeartbeatTimeout() {
+        Set<String> others = othersThan(centers.get(2));
+        long timeouts = heartbeatTimeouts();
+
+        centers.get(2).kill();
+
+        soon().until(() -> allGoOnAt(others));
+        assertThat(heartbeatTimeouts()).isEqualTo(timeouts);
+        assertNothingLost();
+    }
+
+    private long heartbeatTimeouts() {
+        return centers.stream()
+                .flatMap(center -> center.log().lines())
+                .filter(line -> line.contains("has not sent any heartbeats"))
+                .count();
+    }
+
+    @Test
+    void pausedCenterIsTakenOverAndRejoins() {
+        Set<String> others = othersThan(centers.get(2));
+
+        centers.get(2).pause();
+        try {
+            soon().until(() -> allGoOnAt(others));
+            first().census().assertNothingLostSince(before, INTERVAL);
+        } finally {
+            centers.get(2).unpause();
+        }
+
+        awaitOneCluster(centers);
+        assertNothingLost();
+    }
+
+    @Test
+    void bothSidesOfSplitContinueAndMerge() {
+        CenterContainer cut = centers.get(2);
+        Set<String> others = othersThan(cut);
+        enlist("Robin");
+        CenterApi.awaitBackups(centers.stream().map(CenterContainer::api).toList());
+
+        cut.disconnect();
+        try {
+            soon().until(() -> allGoOnAt(others));
+            String turns = turns(cut);
+            soon().until(() -> !turns(cut).equals(turns));
+            terminate("Robin");
+            enlist("Nightwing");
+        } finally {
+            cut.connect();
+        }
+
+        awaitOneCluster(centers);
+        first().hero("Nightwing");
+        terminate("Nightwing");
+        assertNothingLost();
+        // Dispatch logs what happened; these warnings of Hazelcast are hidden
+        assertThat(centers)
+                .flatExtracting(center -> center.log().lines().toList())
+                .noneMatch(line -> line.matches(".*(is completely lost!|LockClusterStateOp"
+                        + "|Ignoring received partition table|before startup is completed).*"));
+    }
+
+    /** The oldest center reaches both. If the two stayed members of one cluster, each call to all rosters would fail. */
+    @Test
+    void oneOfTwoCentersThatCannotReachEachOtherLeavesUntilItCan() {
+        assumeTrue("root".equals(System.getProperty("user.name")), "Needs root, to change the routes of a container");
+        CenterContainer a = centers.get(1);
+        CenterContainer b = centers.get(2);
+
+        a.cutOffFrom(b);
+        try {
+            soon().until(() -> first().get("/api/centers").size() == 2
+                    && first().census().mostOverdue().toMillis() < 500);
+            // the center that was removed notices a moment later
+            CenterApi alone = soon().until(
+                            () -> Stream.of(a, b)
+                                    .map(CenterContainer::api)
+                                    .filter(each -> each.get("/api/centers").size() == 1)
+                                    .findFirst(),
+                            Optional::isPresent)
+                    .orElseThrow();
+            HeroSnapshot now = alone.census();
+            await().until(() -> alone.census().hasGoneOnSince(now));
+            assertThat(first().get("/api/centers").size()).isEqualTo(2);
+        } finally {
+            a.reconnectWith(b);
+        }
+
+        awaitOneCluster(centers);
+        assertNothingLost();
+    }
+
+    @Test
+    void noHeroIsLostWhenCentersAreAddedAndStoppedUnderLoad() {
+        CreatingClients clients = new CreatingClients("Scaled", List.of(first()));
+        try (clients) {
+            List<CenterContainer> five = up(5);
+            assertThat(five.stream().map(CenterContainer::city)).doesNotHaveDuplicates();
+            CenterApi.awaitBackups(five.stream().map(CenterContainer::api).toList());
+            centers = up(2);
+        }
+
+        assertThat(clients.created()).isNotEmpty();
+        assertThat(clients.unexpected()).isEmpty();
+        HeroSnapshot after = centers.get(1).api().census();
+        assertThat(after.heroes())
+                .containsKeys(clients.created().toArray(String[]::new))
+                .containsKeys(before.heroes().keySet().toArray(String[]::new));
+        assertThat(after.heroes().values()).allMatch(hero -> hero.hasTakenEachTurnOnce(INTERVAL));
+    }
+
+    /** With two centers, as each replacement takes a start. */
+    @Test
+    void rollingRestartKeepsAllHeroesAndStopsAtARefusedCenter() {
+        centers = up(2);
+        List<String> database = containers("label=com.docker.compose.service=postgres");
+        List<String> all = containers();
+        Map<String, String> otherBackups = new HashMap<>(SETTINGS);
+        otherBackups.put("DISPATCH_CLUSTER_BACKUPS", "2");
+
+        Answer refused = Answer.of(otherBackups, "bin/compose-restart");
+
+        assertThat(refused.status()).as(refused.output()).isEqualTo(1);
+        assertThat(refused.output()).contains("DISPATCH_CLUSTER_BACKUPS", "did not start");
+        assertThat(containers()).isEqualTo(all).isEqualTo(containers("status=running"));
+
+        Answer restarted = Answer.of(SETTINGS, "bin/compose-restart");
+
+        assertThat(restarted.status()).as(restarted.output()).isZero();
+        assertThat(containers()).hasSize(3).filteredOn(all::contains).isEqualTo(database);
+        centers = awaitCenters(2);
+        assertNothingLost();
+    }
+
+    /** The last one, because the other tests need the other discovery. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void heroesSurviveDownAndUpAndAStoppedCenterStaysDown() {
+        compose("down");
+        assertThat(containers()).isEmpty();
+        SETTINGS.put("DISPATCH_CLUSTER_DISCOVERY", "multicast");
+
+        centers = up(3);
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(first().census().heroes())
+                        .containsOnlyKeys(before.heroes().keySet()));
+        assertThat(first().census().heroes().values()).allSatisfy(hero -> {
+            assertThat(hero.enlistedAt()).isEqualTo(before.hero(hero.name()).enlistedAt());
+            assertThat(hero.turns())
+                    .isGreaterThanOrEqualTo(before.hero(hero.name()).turns());
+        });
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(containers("health=healthy", "ancestor=" + IMAGE))
+                        .hasSize(3));
+
+        first().send("DELETE", "/api/centers/" + first().idOf(centers.get(2).city()));
+
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(containers("exited=0")).hasSize(1));
+        assertThat(containers("status=running", "ancestor=" + IMAGE)).hasSize(2);
+    }
+
+    /** Docker mounts /tmp with noexec. */
+    @Test
+    void sqliteKeepsItsFileInAVolumeWithReadOnlyRoot() {
+        String name = PROJECT + "-sqlite";
+        String options = "--detach --read-only --tmpfs /tmp --volume %1$s:/dispatch/data --name %1$s "
+                + "--env DISPATCH_STORE=sqlite --env DISPATCH_BIND_ADDRESS=127.0.0.1 %2$s";
+        docker(("run " + options).formatted(name, IMAGE).split(" "));
+        try {
+            String health = ". ./common.sh && get 4900 /actuator/health";
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(docker("exec", name, "bash", "-c", health))
+                            .contains("\"place\":\"data/dispatch.db\"", "\"failure\":\"none\""));
+            // the first line follows the first healthy answer
+            await().until(() -> !docker("logs", name).isEmpty());
+            assertThat(docker("logs", name).lines())
+                    .allSatisfy(
+                            line -> assertThat(new JsonMapper().readTree(line).has("@timestamp"))
+                                    .isTrue());
+            assertThat(docker("exec", name, "ls", "data").lines()).contains("dispatch.db");
+        } finally {
+            docker("rm", "--force", name);
+            docker("volume", "rm", "--force", name);
+        }
+    }
+
+    private void enlist(String name) {
+        assertThat(first().send("POST", "/api/heroes", "{\"name\": \"%s\"}".formatted(name))
+                        .statusCode())
+                .isEqualTo(201);
+    }
+
+    private void terminate(String name) {
+        assertThat(first().send("DELETE", "/api/heroes/" + name).statusCode()).isEqualTo(204);
+    }
+
+    private void assertNothingLost() {
+        HeroSnapshot after = first().census();
+        after.assertNothingLostSince(before, INTERVAL);
+        await().until(() -> first().census().hasGoneOnSince(after));
+    }
+
+    /** Whether all heroes are in these cities and no turn is overdue. */
+    private boolean allGoOnAt(Set<String> cities) {
+        HeroSnapshot now = first().census();
+        return now.mostOverdue().toMillis() < 500
+                && now.heroes().values().stream().allMatch(hero -> cities.contains(hero.center()));
+    }
+
+    private CenterApi first() {
+        return centers.get(0).api();
+    }
+
+    private Set<String> othersThan(CenterContainer center) {
+        return centers.stream()
+                .filter(each -> !each.equals(center))
+                .map(CenterContainer::city)
+                .collect(Collectors.toSet());
+    }
+
+    private static String turns(CenterContainer center) {
+        String answer = center.askedFromInside("/actuator/metrics/dispatch.turns");
+        assertThat(answer).contains("\"value\":");
+        return answer.replaceAll("(?s).*\"value\":([^}]*)}.*", "$1");
+    }
+
+    private static ConditionFactory soon() {
+        // a request to a center that has just ended may fail
+        return await().ignoreExceptions().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(50));
+    }
+
+    /** Starts the database and this many centers, or stops the youngest ones, and waits until the rest is one cluster. */
+    private static List<CenterContainer> up(int count) {
+        compose("up", "--detach", "--no-build", "--scale", "center=" + count);
+        return awaitCenters(count);
+    }
+
+    private static List<CenterContainer> awaitCenters(int count) {
+        List<CenterContainer> centers = containers("label=com.docker.compose.service=center").stream()
+                .map(id -> new CenterContainer(id, PROJECT + "_default"))
+                .toList();
+        assertThat(centers).hasSize(count);
+        awaitOneCluster(centers);
+        List<String> oldestFirst = centers.get(0).api().get("/api/centers").findValuesAsString("city");
+        return centers.stream()
+                .sorted(Comparator.comparing(center -> oldestFirst.indexOf(center.city())))
+                .toList();
+    }
+
+    private static void awaitOneCluster(List<CenterContainer> centers) {
+        await().ignoreExceptions()
+                .atMost(Duration.ofMinutes(3))
+                .until(() -> centers.stream()
+                        .map(CenterContainer::api)
+                        .allMatch(center ->
+                                center.isReady() && center.get("/api/centers").size() == centers.size()));
+    }
+
+    /** All containers of the project that match. */
+    private static List<String> containers(String... filters) {
+        return docker(Stream.concat(
+                                Stream.of(
+                                        "ps",
+                                        "--all",
+                                        "--quiet",
+                                        "--filter",
+                                        "label=com.docker.compose.project=" + PROJECT),
+                                Stream.of(filters).flatMap(filter -> Stream.of("--filter", filter)))
+                        .toArray(String[]::new))
+                .lines()
+                .toList();
+    }
+
+    /** Runs Compose v2, or v1 where v2 is not installed. */
+    private static void compose(String... arguments) {
+        String program = "if docker compose version; then docker compose \"$@\"; else docker-compose \"$@\"; fi";
+        Answer answer = Answer.of(
+                SETTINGS,
+                Stream.concat(Stream.of("sh", "-c", program, "compose"), Stream.of(arguments))
+                        .toArray(String[]::new));
+        assertThat(answer.status()).as(answer.output()).isZero();
+    }
+}

@@ -1,0 +1,224 @@
+package dev.dispatch.center.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.testing.Browser;
+import dev.dispatch.testing.NeedsBrowser;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.openqa.selenium.Keys;
+
+/** The page in a real browser while centers come and go. Each test is the life of one cluster. */
+@NeedsBrowser
+class PageIT {
+    private static final Duration NEXT_CENTER = Duration.ofSeconds(10);
+    private static final Duration SHUTDOWN = Duration.ofSeconds(30);
+
+    /** A frozen center is noticed after two heartbeats, a check each second, and a last call that times out; and this three times. */
+    private static final Duration ITS_SILENCE_NOTICED = Duration.ofSeconds(15);
+
+    /** Records when the page was connected and disconnected. */
+    private static final String WATCH_THE_CONNECTION = """
+            window.loadedOnce = true;
+            window.states = [];
+            const connection = document.getElementById("connection");
+            new MutationObserver(() => states.push({ state: connection.dataset.state, at: performance.now() }))
+                .observe(connection, { attributeFilter: ["data-state"] });
+            """;
+
+    private static final String LONGEST_LOSS = """
+            const lives = states.filter((it) => it.state === "live");
+            return Math.max(...states.filter((it) => it.state === "lost")
+                .map((lost) => (lives.find((live) => live.at > lost.at)?.at ?? Infinity) - lost.at))""";
+
+    @RegisterExtension
+    static final NetworkLock network = NetworkLock.ofBrowsers();
+
+    @RegisterExtension
+    static final ProcessCluster cluster = ProcessCluster.ofImmortals(Duration.ofSeconds(1));
+
+    @AfterEach
+    void endAll() {
+        cluster.kill();
+    }
+
+    @Test
+    void pageStaysThroughACrashAFreezeAndAFullStop() {
+        List<CenterProcess> processes = cluster.start("Gotham", "Metropolis", "Capitol");
+        List<CenterApi> centers = cluster.apis(processes);
+        enlistCrowd(centers.get(0), 30);
+        centers.get(0).send("POST", "/api/heroes/batch", "{\"count\": 268}");
+        try (Browser browser = open(centers.get(0));
+                Browser other = open(centers.get(1))) {
+            // a termination on one page is undone on another
+            browser.show("/?search=clicked");
+            other.show("/?search=clicked");
+            browser.find("#new-name").sendKeys("Clicked");
+            browser.click(".tools .primary");
+            other.click("#heroes tbody button");
+            browser.click("#heroes tr.ending button");
+            browser.awaitText("#message", "Termination undone.");
+            other.awaitNone("#heroes tr.ending");
+            assertThat(other.shows("#heroes tbody tr")).isTrue();
+            assertThat(other.consoleMessages()).isEmpty();
+
+            // a crash
+            browser.show("/?search=crowd&sort=name,desc&page=1&size=10")
+                    .run("window.loadedOnce = true; scrollTo(0, 300)");
+            assertThat(browser.consoleMessages()).isEmpty();
+            processes.get(0).kill();
+            browser.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to ", NEXT_CENTER);
+            assertThat(browser.run("return loadedOnce && location.search"))
+                    .isEqualTo("?search=crowd&sort=name,desc&page=1&size=10");
+            // more if the banner has appeared above: the browser keeps the rest in place
+            assertThat((Long) browser.run("return scrollY")).isGreaterThanOrEqualTo(300L);
+            browser.awaitText("#heroes .pages", "Page 2 of 3");
+            browser.awaitText("#heroes tbody tr:first-child th", "Crowd 19");
+            browser.click("#heroes [rel=next]");
+            browser.awaitText("#heroes tbody tr:first-child th", "Crowd 09");
+            browser.find("#search").clear();
+            browser.find("#search").sendKeys("crowd 07");
+            browser.awaitText("#heroes caption", "1 superhero matching");
+            assertThat(browser.run("return loadedOnce && location.search"))
+                    .isEqualTo("?search=crowd%2007&sort=name,desc&size=10");
+            // the browser itself reports lost connections; it would report violations of the content security policy,
+            // too
+            assertThat(browser.consoleMessages())
+                    .allSatisfy(complaint -> assertThat(complaint).contains("WebSocket connection to"));
+
+            // a form leads to the next center; a page without a connection sends none
+            browser.awaitLive();
+            // not by a click: the page has just become shorter, and may still move
+            browser.find("#new-name").sendKeys("Crowd 077", Keys.ENTER);
+            browser.awaitText("#message", "Enlisted Crowd 077.");
+            browser.awaitLive();
+            assertThat(browser.run("return location.search")).isEqualTo("?search=crowd%2007&sort=name,desc&size=10");
+            boolean atMetropolis = portOf(centers.get(1)).equals(browser.run("return location.port"));
+            String serving = atMetropolis ? "Metropolis" : "Capitol";
+            String leaving = atMetropolis ? "Capitol" : "Metropolis";
+            CenterProcess server = processes.get(atMetropolis ? 1 : 2);
+            CenterProcess leaver = processes.get(atMetropolis ? 2 : 1);
+
+            // one center joins; another is drained, resumed, and leaves
+            CenterProcess joined = cluster.start("Star City").get(0);
+            String portOfJoined = portOf(joined.api());
+            CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
+            browser.click("h1 a");
+            browser.awaitText("#heroes caption", "300 superheroes");
+            browser.awaitText("#charts .legend", leaving);
+            browser.awaitLive();
+            String card = "#center-" + server.api().idOf(leaving);
+            browser.click(card + " [id^=drain-button]");
+            browser.click(card + " .primary");
+            browser.awaitText("#message", "Draining " + leaving);
+            browser.awaitText(card + ".drained", "0 superheroes");
+            browser.awaitText("#takeover", leaving + " was drained.");
+            browser.click(card + " [id^=resume]");
+            browser.find(card + ".active");
+            CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
+            browser.awaitLive();
+            browser.click(card + " [id^=shutdown-button]");
+            browser.awaitText(card + " [role=dialog][id^=shutdown]", "will move to ");
+            browser.click(card + " .danger");
+            browser.awaitText("#message", leaving + " is shutting down");
+            browser.find("#heroes tr.moved");
+            browser.awaitNone(card + ".active");
+            browser.awaitText("#takeover", leaving + " left.");
+            browser.awaitText("#charts .legend", leaving);
+            assertThat(leaver.exitStatus()).isIn(0, 143);
+            assertThat(browser.consoleMessages()).isEmpty();
+
+            // the page of a hero knows the center that has joined, when its own one freezes
+            CenterApi.awaitBackups(cluster.apis(List.of(server, joined)));
+            browser.click("#heroes tbody th a");
+            browser.find("#known-centers a[href$=':" + portOfJoined + "']");
+            browser.awaitLive();
+            browser.run("window.loadedOnce = true");
+            server.freeze();
+            browser.click("#hero > button");
+            String moved = serving + " is unavailable; connected to Star City";
+            browser.awaitText("#connection[data-state=live]", moved, ITS_SILENCE_NOTICED);
+            browser.awaitText("#message", "Result unknown: " + serving + " is not responding.");
+            browser.awaitText("#hero .city", "Star City");
+
+            // after a full stop comes a center that never knew the one which served the page
+            cluster.kill();
+            browser.awaitText("#connection", "No center is reachable; retrying");
+            cluster.start(Map.of("CITY_NAME", "Star City", "PORT", portOfJoined));
+            browser.awaitText("#connection[data-state=live]", moved, SHUTDOWN);
+            browser.awaitText("#hero", "This superhero no longer exists.");
+            assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
+        }
+    }
+
+    @Test
+    void pageShutsItsOwnCenterDownWithAndWithoutJavaScript() {
+        List<CenterProcess> processes = cluster.start("Gotham", "Metropolis", "Capitol");
+        List<CenterApi> centers = cluster.apis(processes);
+        enlistCrowd(centers.get(0), 12);
+        try (Browser browser = open(centers.get(0))) {
+            browser.show("/?search=crowd&sort=name,desc&page=1&size=5")
+                    .find("#theme")
+                    .click();
+            browser.awaitText("#theme", "Theme: light");
+            browser.run(WATCH_THE_CONNECTION);
+
+            shutDown(browser, centers.get(0).idOf("Gotham"));
+            browser.awaitText("#message", "Gotham is shutting down. Its superheroes move to the other centers.");
+            browser.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to ", SHUTDOWN);
+            assertThat((Number) browser.run(LONGEST_LOSS))
+                    .satisfies(loss -> assertThat(loss.longValue()).isLessThan(NEXT_CENTER.toMillis()));
+            assertThat(browser.run("return loadedOnce && location.search"))
+                    .isEqualTo("?search=crowd&sort=name,desc&page=1&size=5");
+            browser.awaitText("#heroes tbody tr:first-child th", "Crowd 06");
+            assertThat(processes.get(0).exitStatus()).isIn(0, 143);
+
+            // the form redirects to another port, whose page looks the same
+            browser.find("#new-name").sendKeys("Crowd 98");
+            browser.click(".tools .primary");
+            browser.awaitText("#message", "Enlisted Crowd 98.");
+            browser.awaitText("#theme", "Theme: light");
+        }
+        try (Browser browser = open(centers.get(1)).withoutJavaScript()) {
+            browser.visit("/?search=crowd&size=1");
+            assertThat(browser.find(".elsewhere a").getAttribute("href"))
+                    .isEqualTo(centers.get(2).url() + "/?search=crowd&size=1");
+            shutDown(browser, centers.get(1).idOf("Metropolis"));
+            browser.awaitText("h1", "Capitol Dispatcher");
+            browser.awaitText("#message", "Metropolis is shutting down");
+            browser.awaitText("#heroes .pages", "Page 1 of 13");
+            assertThat(processes.get(1).exitStatus()).isIn(0, 143);
+
+            browser.click("h1 a");
+            String card = "#center-" + centers.get(2).idOf("Capitol");
+            browser.click(card + " [id^=shutdown-button]");
+            browser.find(card + " [name=city]").sendKeys("Capitol");
+            browser.click(card + " .danger");
+            browser.awaitText("#message", "Capitol is shutting down. It was the last center.");
+            assertThat(processes.get(2).exitStatus()).isIn(0, 143);
+        }
+    }
+
+    private static void enlistCrowd(CenterApi center, int size) {
+        for (int i = 0; i < size; i++) {
+            center.send("POST", "/api/heroes", "{\"name\": \"Crowd %02d\"}".formatted(i));
+        }
+    }
+
+    private static Browser open(CenterApi center) {
+        return Browser.open(center.url().getPort());
+    }
+
+    private static String portOf(CenterApi center) {
+        return String.valueOf(center.url().getPort());
+    }
+
+    private static void shutDown(Browser browser, String center) {
+        browser.click("#center-" + center + " [id^=shutdown-button]");
+        browser.click("#center-" + center + " .danger");
+    }
+}

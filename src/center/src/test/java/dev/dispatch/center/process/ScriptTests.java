@@ -1,0 +1,73 @@
+package dev.dispatch.center.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.FileSystemUtils;
+
+/** How the scripts find the project, and their arguments. */
+class ScriptTests {
+    @TempDir
+    private Path folder;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bin/build",
+                "bin/center",
+                "bin/cluster",
+                "bin/compose-restart",
+                "bin/simulate",
+                "bin/test",
+                ".ci/build-commit",
+                ".ci/engine",
+                ".ci/production"
+            })
+    void scriptWorksByLinksAndWithCdpath(String script) throws IOException {
+        Path programs = Files.createDirectories(folder.resolve("my programs/bin"));
+        Path project = folder.resolve("-project");
+        FileSystemUtils.copyRecursively(Path.of("bin"), project.resolve("bin"));
+        FileSystemUtils.copyRecursively(Path.of(".ci"), project.resolve(".ci"));
+        Files.createSymbolicLink(programs.resolve("first"), Path.of("..", "..", "-project", script));
+        Path link = Files.createSymbolicLink(programs.resolve("second"), Path.of("first"));
+        String comment = Files.readAllLines(Path.of(script)).get(1).substring(2);
+
+        for (String command : new String[] {script, project.resolve(script).toString(), link.toString()}) {
+            Map<String, String> environment = Map.of("CDPATH", programs.getParent() + ":" + folder);
+            Answer help = Answer.of(environment, command, "--help");
+            Answer mistake = Answer.of(environment, command, "--halp");
+
+            assertThat(help.status()).as(help.output()).isZero();
+            assertThat(help.output()).startsWith(comment + "\n");
+            assertThat(mistake)
+                    .isEqualTo(new Answer(1, "dispatch: unknown argument --halp; see %s --help%n".formatted(script)));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"drain", "resume"})
+    void commandForOneCenterNeedsItsCity(String command) {
+        assertThat(Answer.of(Map.of(), "bin/cluster", command))
+                .isEqualTo(new Answer(1, "dispatch: the city is missing: bin/cluster %s CITY%n".formatted(command)));
+    }
+
+    @Test
+    void scriptWithoutTheProjectChangesNothing() throws IOException {
+        Path script = Files.createDirectory(folder.resolve("bin")).resolve("build");
+        Files.copy(Path.of("bin", "build"), script);
+        Path other = Files.createDirectory(folder.resolve(".old"));
+
+        Answer answer = Answer.of(Map.of(), script.toString());
+
+        assertThat(answer.status()).as(answer.output()).isEqualTo(1);
+        assertThat(other).exists();
+        assertThat(folder).isDirectoryNotContaining(file -> file.endsWith("target"));
+    }
+}

@@ -1,0 +1,109 @@
+package dev.dispatch.center.simulation;
+
+import dev.dispatch.center.simulation.Operation.Beat;
+import dev.dispatch.center.simulation.Operation.Merge;
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.engine.registry.protocol.PlannedTermination.State;
+import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterSnapshot;
+import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
+import dev.dispatch.engine.roster.TurnReport;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Runs operations with the planted fault of a simulation, if it has one. */
+final class FaultInjector {
+    private final Simulation simulation;
+    private final @Nullable Fault planted;
+
+    FaultInjector(Simulation simulation) {
+        this.simulation = simulation;
+        this.planted = simulation.planted;
+    }
+
+    @Nullable
+    Object run(Operation operation, Replica replica, boolean isBackup) {
+        if (planted == Fault.BACKUP_SKIPS_BEAT && isBackup && operation instanceof Beat && simulation.oneIn(50)) {
+            return null;
+        }
+        RosterSnapshot before = replica.snapshot();
+        Object answer = (operation instanceof Merge merge ? adapt(merge, replica) : operation).run(replica);
+        replica.changed();
+        if (planted == Fault.EPOCH_SKIPPED && operation instanceof Beat) {
+            rebuild(replica, before.epoch(), replica.snapshot().fallen(), hero -> true);
+        } else if (planted == Fault.UNDO_IGNORED && operation instanceof Operation.ChangePlan) {
+            replica.plans.replaceAll((id, plan) -> plan.state() == State.UNDONE ? plan.withState(State.PLANNED) : plan);
+        } else if (planted == Fault.TURN_COUNTED_TWICE && answer instanceof TurnReport report && report.turns() > 0) {
+            report.outcomes()[0]++;
+        }
+        return answer;
+    }
+
+    private Merge adapt(Merge merge, Replica replica) {
+        Replica merging = merge.merging().copy();
+        if (planted == Fault.EARLIER_INCARNATION_WINS) {
+            drop(replica, merging, (hero, rival) -> hero.enlistedAt() > rival.enlistedAt());
+        } else if (planted == Fault.FEWER_TURNS_WIN) {
+            drop(replica, merging, (hero, rival) -> hero.turns() > rival.turns());
+        } else if (planted == Fault.MERGE_REVIVES_FALLEN) {
+            TombstoneColumns none = new TombstoneColumns(new String[0], new long[0], new long[0], new int[0]);
+            List.of(merging, replica)
+                    .forEach(side -> rebuild(side, side.snapshot().epoch(), none, hero -> true));
+        }
+        return new Merge(merging);
+    }
+
+    /** Drops heroes that lose against their namesakes on the other side. */
+    private static void drop(Replica one, Replica other, BiPredicate<WorkerSnapshot, WorkerSnapshot> loses) {
+        for (Replica side : List.of(one, other)) {
+            Roster rivals = (side == one ? other : one).roster();
+            rebuild(side, side.snapshot().epoch(), side.snapshot().fallen(), hero -> {
+                WorkerSnapshot rival = rivals.find(hero.name());
+                return rival == null || !loses.test(hero, rival);
+            });
+        }
+    }
+
+    /** Replaces a roster by one with another epoch, other tombstones of the fallen, and only those heroes that pass. */
+    private static void rebuild(Replica replica, int epoch, TombstoneColumns fallen, Predicate<WorkerSnapshot> isKept) {
+        RosterSnapshot state = replica.snapshot();
+        Roster other = Roster.of(
+                Superhero.TYPE,
+                new RosterSnapshot(
+                        epoch,
+                        state.placements(),
+                        new String[0],
+                        new int[0],
+                        new int[0],
+                        new long[0],
+                        new long[0],
+                        new int[0],
+                        null,
+                        state.terminated(),
+                        fallen,
+                        state.commands(),
+                        state.commandsAt(),
+                        state.answers(),
+                        state.changes()));
+        replica.roster().living().stream().filter(isKept).forEach(other::restore);
+        replica.roster = other;
+        replica.changed();
+    }
+
+    void promote(Replica replica) {
+        if (planted == Fault.PROMOTED_EMPTY) {
+            replica.roster = null;
+            replica.changed();
+        } else if (planted == Fault.CHANGES_LOST_BY_NEW_OWNER) {
+            Roster roster = replica.roster();
+            for (Placement home : replica.snapshot().placements()) {
+                var unused = roster.markSaved(home.centerId(), roster.position(), true);
+            }
+            replica.changed();
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.dispatch.center.simulation;
+
+import dev.dispatch.center.superhero.Superhero;
+import dev.dispatch.engine.registry.protocol.PlannedTermination;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterSnapshot;
+import dev.dispatch.engine.roster.RosterSnapshot.ChangeColumns;
+import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
+import java.util.AbstractMap;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** One center's copy of one partition: a roster, planned terminations, and the version as Hazelcast counts it. */
+final class Replica {
+    private static final RosterSnapshot EMPTY = new Roster(Superhero.TYPE).snapshot();
+
+    final int partition;
+    final Map<UUID, PlannedTermination> plans = new TreeMap<>();
+
+    @Nullable
+    Roster roster;
+
+    /** Number of the last change. */
+    long version;
+
+    /** Whether it has all changes up to its version. */
+    boolean complete;
+
+    private @Nullable RosterSnapshot snapshot;
+
+    Replica(int partition) {
+        this.partition = partition;
+    }
+
+    Replica copy() {
+        Replica copy = new Replica(partition);
+        copy.plans.putAll(plans);
+        copy.roster = roster == null ? null : Roster.of(Superhero.TYPE, roster.snapshot());
+        copy.version = version;
+        copy.complete = true;
+        return copy;
+    }
+
+    Roster roster() {
+        return Objects.requireNonNullElseGet(roster, () -> new Roster(Superhero.TYPE));
+    }
+
+    /** The roster before the next change. Not to be modified. */
+    RosterSnapshot snapshot() {
+        if (snapshot == null) {
+            snapshot = roster == null ? EMPTY : roster.snapshot();
+        }
+        return snapshot;
+    }
+
+    void changed() {
+        snapshot = null;
+    }
+
+    /** The entry of the map of rosters. */
+    Map.Entry<Integer, @Nullable Roster> rosterEntry() {
+        return new AbstractMap.SimpleEntry<>(partition, roster) {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public @Nullable Roster setValue(@Nullable Roster value) {
+                roster = value;
+                return super.setValue(value);
+            }
+        };
+    }
+
+    /** The entry of the map of planned terminations. */
+    Map.Entry<UUID, @Nullable PlannedTermination> planEntry(UUID id) {
+        return new AbstractMap.SimpleEntry<>(id, plans.get(id)) {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public @Nullable PlannedTermination setValue(@Nullable PlannedTermination value) {
+                if (value != null) {
+                    plans.put(id, value);
+                }
+                return super.setValue(value);
+            }
+        };
+    }
+
+    /** Equal for equal contents, whatever their order. */
+    long digest() {
+        ChangeColumns changes = snapshot().changes();
+        int unsaved = changes == null
+                ? 0
+                : Objects.hash(
+                        Arrays.hashCode(changes.names()),
+                        changes.ends(),
+                        changes.first(),
+                        changes.end(),
+                        changes.missingUntil(),
+                        changes.overflowed());
+        return 31 * (31 * digest(snapshot()) + plans.hashCode()) + unsaved;
+    }
+
+    /** The same without what is not saved yet. */
+    static long digest(RosterSnapshot roster) {
+        int width = Superhero.TYPE.width();
+        long heroes = digest(
+                roster.names().length,
+                i -> Objects.hash(
+                        roster.names()[i],
+                        roster.turns()[i],
+                        roster.enlistedInEpoch()[i],
+                        roster.nextTurnAt()[i],
+                        roster.enlistedAt()[i],
+                        Arrays.hashCode(Arrays.copyOfRange(roster.states(), i * width, (i + 1) * width))));
+        long commands = digest(
+                roster.answers().length,
+                i -> Objects.hash(roster.commands().get(i), roster.commandsAt()[i], roster.answers()[i]));
+        return Objects.hash(
+                heroes,
+                commands,
+                digest(roster.terminated()),
+                digest(roster.fallen()),
+                roster.epoch(),
+                roster.placements());
+    }
+
+    private static long digest(TombstoneColumns ends) {
+        return digest(
+                ends.names().length,
+                i -> Objects.hash(ends.names()[i], ends.at()[i], ends.enlistedAt()[i], ends.turns()[i]));
+    }
+
+    /** A digest of rows in any order. */
+    private static long digest(int rows, IntUnaryOperator hash) {
+        return IntStream.range(0, rows)
+                .map(hash)
+                .mapToLong(row -> new SplittableRandom(row).nextLong()) // else columns could be swapped between rows
+                .sum();
+    }
+
+    @Override
+    public String toString() {
+        return "version %d%s, epoch %d, heroes %s, terminated %s, fallen %s"
+                .formatted(
+                        version,
+                        complete ? "" : " (incomplete)",
+                        snapshot().epoch(),
+                        roster().living(),
+                        Arrays.toString(snapshot().terminated().names()),
+                        Arrays.toString(snapshot().fallen().names()));
+    }
+}

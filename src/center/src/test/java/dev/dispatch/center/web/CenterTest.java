@@ -1,0 +1,48 @@
+package dev.dispatch.center.web;
+
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.registry.HeroRegistry;
+import dev.dispatch.engine.roster.WorkerSelection;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.test.context.TestConstructor;
+import org.springframework.test.context.TestConstructor.AutowireMode;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
+
+/**
+ * Runs tests against one whole center, alone in its cluster and with immortal heroes. All such tests share it; each begins without heroes.
+ * Constructors get the beans of the center, and a new {@link Visitor}.
+ */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@Tag("cluster")
+@ExtendWith(CenterTest.NoHeroes.class)
+@Import(Visitor.class)
+@TestConstructor(autowireMode = AutowireMode.ALL)
+@SpringBootTest(
+        webEnvironment = WebEnvironment.RANDOM_PORT,
+        properties = {"dispatch.city=Gotham", "dispatch.cluster.name=${random.uuid}", "dispatch.hero.max-wound=0"})
+public @interface CenterTest {
+
+    /** Terminates all heroes before each test, so that tests which share a center do not see each other's heroes. */
+    class NoHeroes implements BeforeEachCallback {
+        @Override
+        public void beforeEach(ExtensionContext test) {
+            ApplicationContext center = SpringExtension.getApplicationContext(test);
+            // a center that waits for more centers has no heroes, and refuses all commands
+            if (center.getBean(Instances.class).areEnough()) {
+                center.getBean(HeroRegistry.class).terminate(WorkerSelection.matching(""));
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.dispatch.center.web.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.center.history.Sample;
+import dev.dispatch.center.history.Timeline;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class ChartTests {
+
+    @Test
+    void clusterLineCombinesAllCenters() {
+        SortedMap<String, List<Sample>> samples = new TreeMap<>();
+        samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 20, 5, 0.5, 100)));
+        samples.put("Metropolis", List.of(new Sample("Metropolis", 1_000, 30, 7, 0.25, 400)));
+
+        List<Chart> charts = Chart.all(new Timeline(1_000, samples));
+
+        assertThat(charts).extracting(chart -> chart.lines().get(0).now()).containsExactly("50", "12", "45", "400 ms");
+        assertThat(charts.get(0).lines())
+                .extracting(Chart.Line::name)
+                .containsExactly("All centers", "Gotham", "Metropolis");
+        assertThat(charts.get(0).lines()).extracting(Chart.Line::dash).doesNotHaveDuplicates();
+        assertThat(charts.get(0).top()).isEqualTo("50");
+        assertThat(charts.get(0).lines().get(0).path()).isEqualTo("M360 0h0");
+        assertThat(charts.get(0).summary()).isEqualTo("Heroes over the last 15 minutes, All centers: now 50");
+    }
+
+    @Test
+    void lostCenterHasLineButNoCurrentValue() {
+        SortedMap<String, List<Sample>> samples = new TreeMap<>();
+        samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 20, 5, 0, 0)));
+        samples.put(
+                "Metropolis",
+                List.of(new Sample("Metropolis", 920, 20, 5, 0, 0), new Sample("Metropolis", 921, 20, 5, 0, 0)));
+
+        Chart heroes = Chart.all(new Timeline(1_000, samples)).get(0);
+
+        assertThat(heroes.lines().get(2).now()).isEqualTo("–");
+        assertThat(heroes.lines().get(2).path()).startsWith("M");
+    }
+
+    @Test
+    void chartsWithoutSamplesHaveNoLines() {
+        List<Chart> charts = Chart.all(new Timeline(1_000, new TreeMap<>()));
+
+        assertThat(charts).hasSize(4).allMatch(chart -> chart.lines().isEmpty());
+        assertThat(charts.get(0).summary()).isEqualTo("Heroes over the last 15 minutes, no data yet");
+    }
+
+    @Test
+    void missingValueLeavesGap() {
+        assertThat(Chart.path(new double[] {0, 5, Double.NaN, 10, 10}, 10)).isEqualTo("M0 100h0l90 -50M270 0h0l90 0");
+    }
+
+    @Test
+    void maximumOfScaleIsRoundedUp() {
+        assertThat(List.of(0.0, 1.0, 1.1, 3.0, 9.0, 10.0, 11.0, 450.0, 501.0))
+                .extracting(Chart::roundUp)
+                .containsExactly(1.0, 1.0, 2.0, 5.0, 10.0, 10.0, 20.0, 500.0, 1_000.0);
+    }
+}

@@ -1,0 +1,222 @@
+package dev.dispatch.center.web.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dispatch.center.DispatchApplication;
+import dev.dispatch.center.web.Cookies;
+import dev.dispatch.center.web.Visitor;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
+
+/** Logins by an identity provider. */
+class OidcLoginTests extends LoginCenterTest {
+    private static final String LINK = "/oauth2/authorization/castle";
+
+    @BeforeEach
+    void reset() {
+        provider.user = "alice";
+        provider.audience = IdentityProvider.CLIENT;
+        provider.claims = Map.of("realm", Map.of("roles", List.of("other", "dispatcher")));
+    }
+
+    @Test
+    void dispatcherLogsInAndReturnsToThePage() {
+        assertThat(visitor.page("/login?to=/?search=x").body())
+                .contains("Log in with <bdi>The Castle</bdi>", LINK + "?to=/?search%3Dx");
+
+        HttpResponse<String> loggedIn = logInAtProvider("?to=/?search%3Dx");
+
+        assertThat(loggedIn.statusCode()).isEqualTo(303);
+        assertThat(location(loggedIn)).isEqualTo("/?search=x");
+        assertThat(visitor.page("/").body())
+                .contains("Logged in as alice (castle).", "<span>alice (castle)</span>")
+                .doesNotContain("class=\"guest");
+        visitor.form("/heroes", Map.of("name", "Made By Alice"));
+        assertThat(visitor.get("/api/heroes/Made%20By%20Alice").statusCode()).isEqualTo(200);
+        awaitAudited("ENLISTED", "alice (castle)", "Made By Alice");
+
+        // a failed login keeps the old one
+        visitor.get("/login/oauth2/code/castle?code=1&state=1");
+        assertThat(visitor.page("/").body()).contains("alice (castle)");
+
+        // a role that is taken away counts until the next login
+        provider.claims = Map.of("realm", Map.of("roles", "viewer"));
+        logInAtProvider("");
+        assertThat(visitor.page("/").body()).contains("class=\"guest viewer\"");
+    }
+
+    @Test
+    void viewerMayOnlyLook() {
+        provider.claims = Map.of("realm", Map.of("roles", "viewer"));
+        logInAtProvider("");
+
+        assertThat(visitor.page("/").body()).contains("alice (castle)", "class=\"guest viewer\"");
+        HttpResponse<String> refused = visitor.form("/heroes", Map.of("name", "Made By A Viewer"));
+
+        assertThat(refused.statusCode()).isEqualTo(403);
+        assertThat(refused.body()).contains("alice (castle) may not do this; it needs the role dispatcher");
+        assertThat(visitor.get("/api/heroes/Made%20By%20A%20Viewer").statusCode())
+                .isEqualTo(404);
+        awaitAudited("REFUSED", "alice (castle)", "POST /heroes, status 403");
+        assertThat(visitor.get("/actuator/auditevents").statusCode()).isEqualTo(200);
+        assertThat(visitor.get("/actuator/metrics").statusCode()).isEqualTo(200);
+        assertThat(visitor.get("/actuator/health").body()).contains("Gotham");
+        assertThat(visitor.json("POST", "/api/heroes", "{}").statusCode()).isEqualTo(401);
+    }
+
+    @Test
+    void userWithoutRoleIsNotLoggedIn() {
+        provider.claims = Map.of("roles", List.of("dispatcher"));
+
+        HttpResponse<String> refused = logInAtProvider("");
+
+        assertThat(visitor.page(location(refused)).body()).contains("You have no role here.");
+        assertThat(visitor.page("/").body()).contains("href=\"/login\"");
+        awaitAudited("LOGIN_FAILED", "alice (castle)", "at an identity provider: the claim realm.roles has no role");
+    }
+
+    /** Several tabs can log in at once; those that nobody finishes are forgotten. */
+    @Test
+    void browserRemembersItsLatestLogins() {
+        String first = askProvider(LINK);
+        String second = askProvider(LINK + "?to=/?search%3D2");
+        for (int i = 0; i < 3; i++) {
+            askProvider(LINK);
+        }
+        String last = askProvider(LINK + "?to=/?search%3D6");
+
+        assertThat(location(visitor.get(first))).startsWith("/login?problem=NO_COOKIE");
+        assertThat(location(visitor.get(second))).isEqualTo("/?search=2");
+        assertThat(location(visitor.get(last))).isEqualTo("/?search=6");
+    }
+
+    @Test
+    void answerOfProviderCountsOnlyWithTheCookieOfItsRequest() {
+        HttpResponse<String> redirect = visitor.get(LINK + "?to=/" + "x".repeat(499));
+        String cookie = redirect.headers().allValues("Set-Cookie").stream()
+                .filter(each -> each.startsWith("login-tests-provider-"))
+                .map(each -> each.replaceAll(";.*", ""))
+                .findFirst()
+                .orElseThrow();
+        assertThat(cookie)
+                .hasSizeLessThan(3500); // browsers accept 4,096 bytes, and real providers have longer addresses
+        int end = cookie.length() - 10; // in the signature
+        String changed = cookie.substring(0, end) + (cookie.charAt(end) == 'M' ? 'N' : 'M') + cookie.substring(end + 1);
+        String answer = answerOfProvider(redirect);
+        Visitor other = new Visitor(port);
+
+        for (String wrong : List.of("x=y", cookie.replaceAll("=.*", "=e30.00"), changed)) {
+            HttpResponse<String> refused = other.get(answer, "Cookie", wrong, "Accept", "text/html");
+            assertThat(location(refused)).startsWith("/login?problem=NO_COOKIE");
+            assertThat(other.page(location(refused)).body()).contains("allow cookies for this site");
+        }
+        assertThat(location(other.get(answer, "Cookie", cookie))).startsWith("/xxx");
+    }
+
+    /** Such as one with another version of Spring Security. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{\"@class\": \"org.springframework.security.oauth2.core.endpoint.OAuth2AuthorizationRequest\"}"
+            })
+    void cookieOfOtherVersionMeansToLogInAgain(String json, @Autowired Cookies cookies) {
+        MockHttpServletResponse response = new MockHttpServletResponse();
+        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest(), response));
+        cookies.sendSigned("provider-1", json, Duration.ofMinutes(1));
+        RequestContextHolder.resetRequestAttributes();
+        String cookie = String.valueOf(response.getHeader("Set-Cookie")).replaceAll(";.*", "");
+
+        String answer = "/login/oauth2/code/castle?code=1&state=1";
+        assertThat(location(visitor.get(answer, "Cookie", cookie, "Accept", "text/html")))
+                .startsWith("/login?problem=NO_COOKIE");
+    }
+
+    @Test
+    void providerThatDoesNotAnswerIsReportedAndDisturbsNoOther() {
+        String asked = location(visitor.get("/oauth2/authorization/ruin"));
+        String state = asked.replaceAll(".*[?&]state=([^&]*).*", "$1");
+
+        assertThat(location(visitor.get("/login/oauth2/code/ruin?code=1&state=" + state)))
+                .startsWith("/login?problem=PROVIDER");
+        assertThat(location(visitor.get("/oauth2/authorization/gone"))).startsWith("/login?problem=PROVIDER");
+        awaitAudited("LOGIN_FAILED", "nobody", "at an identity provider");
+        assertThat(location(logInAtProvider(""))).isEqualTo("/");
+    }
+
+    @Test
+    void programsUseBearerTokens() {
+        assertThat(post(provider).statusCode()).isEqualTo(201);
+        assertThat(call("GET", "/actuator/metrics", "", "Bearer " + provider.token(""))
+                        .statusCode())
+                .isEqualTo(200);
+        provider.claims = Map.of();
+        assertThat(call("GET", "/actuator/health", "", "Bearer " + provider.token(""))
+                        .body())
+                .doesNotContain("Gotham");
+        assertThat(call("GET", "/actuator/metrics", "", "Bearer " + provider.token(""))
+                        .statusCode())
+                .isEqualTo(403);
+        HttpResponse<String> withoutRole = post(provider);
+        assertThat(withoutRole.statusCode()).isEqualTo(403);
+        assertThat(withoutRole.body()).contains("alice (token) may not do this");
+
+        try (IdentityProvider other = new IdentityProvider()) {
+            other.claims = Map.of("realm", Map.of("roles", "dispatcher"));
+            provider.claims = other.claims;
+            provider.audience = "another program";
+            assertThat(post(provider).statusCode()).isEqualTo(401);
+            HttpResponse<String> foreign = post(other);
+            assertThat(foreign.statusCode()).isEqualTo(401);
+            assertThat(foreign.body()).contains("\"status\":401");
+        }
+    }
+
+    private HttpResponse<String> post(IdentityProvider issuer) {
+        return call("POST", "/api/heroes", "{}", "Bearer " + issuer.token(""));
+    }
+
+    @Test
+    void providerWithoutPasswordIsRefused() {
+        assertThatThrownBy(() -> new SpringApplicationBuilder(DispatchApplication.class)
+                        .run(
+                                "--dispatch.store.type=none",
+                                "--dispatch.cluster.name=provider-tests",
+                                "--spring.security.oauth2.resourceserver.jwt.issuer-uri=" + provider.issuer()))
+                .hasRootCauseInstanceOf(StartRefusedException.class)
+                .rootCause()
+                .hasMessageContaining("DISPATCH_PASSWORD");
+    }
+
+    private HttpResponse<String> logInAtProvider(String query) {
+        visitor.page("/login");
+        return visitor.get(askProvider(LINK + query), "Accept", "text/html");
+    }
+
+    /** Follows the link to the provider, and returns the path to which the provider sends the browser back. */
+    private String askProvider(String link) {
+        return answerOfProvider(visitor.get(link));
+    }
+
+    private static String answerOfProvider(HttpResponse<String> redirect) {
+        URI atProvider = URI.create(location(redirect));
+        URI back = URI.create(location(
+                new Visitor(atProvider.getPort()).get(atProvider.getRawPath() + "?" + atProvider.getRawQuery())));
+        return back.getRawPath() + "?" + back.getRawQuery();
+    }
+}

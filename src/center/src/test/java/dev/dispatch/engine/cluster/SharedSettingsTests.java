@@ -1,0 +1,53 @@
+package dev.dispatch.engine.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dispatch.center.patrol.SharedClusterTest;
+import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/** Settings that must be the same at all centers of a cluster. */
+@Tag("cluster")
+class SharedSettingsTests extends SharedClusterTest {
+    @Test
+    void centerWithOtherSettingIsRefused() {
+        assertThatThrownBy(() -> cluster.startWith("Star City", "dispatch.hero.max-recovery=7"))
+                .hasRootCauseInstanceOf(StartRefusedException.class)
+                .rootCause()
+                .hasMessage("DISPATCH_HERO_MAX_RECOVERY is 7, but 40 at the center at "
+                        + gotham.centers().all().get(0).url()
+                        + "; all centers of a cluster must have the same. To change it, stop all centers first");
+        assertThat(gotham.centers().all()).hasSize(3);
+    }
+
+    /** For example centers that started apart while they could not resolve each other's names. */
+    @Test
+    void centerIsRefusedAfterAMergeIfItsCityIsTakenOrASettingDiffers() {
+        TestCenter youngest = cluster.centers().get(2);
+        List<StartRefusedException> refusals = youngest.events(StartRefusedException.class);
+        LocalInstance self = youngest.centers().self();
+        Membership membership = youngest.bean(Membership.class);
+
+        ReflectionTestUtils.setField(self, "city", cluster.centers().get(0).city());
+        membership.rejoin(self);
+        ReflectionTestUtils.setField(
+                youngest.hazelcast().getCluster().getLocalMember(),
+                "attributes",
+                new ConcurrentHashMap<>(Map.of("DISPATCH_CLUSTER_BACKUPS", "3")));
+        membership.rejoin(self);
+        youngest.crash();
+
+        assertThat(refusals)
+                .satisfiesExactly(
+                        city -> assertThat(city).hasMessageContaining("is taken by the center at"),
+                        setting -> assertThat(setting)
+                                .hasMessageContaining("DISPATCH_CLUSTER_BACKUPS is 3, but 1 at the center at"));
+    }
+}

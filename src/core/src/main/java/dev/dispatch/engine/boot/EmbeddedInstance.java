@@ -1,0 +1,91 @@
+package dev.dispatch.engine.boot;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.config.InMemoryFormat;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MergePolicyConfig;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.engine.registry.protocol.ProtocolTypes;
+import dev.dispatch.engine.registry.protocol.RegistryMergePolicy;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.worker.Workers;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.ComponentScan;
+
+/** The beans of a center inside of an application. Not annotated as a configuration, so that only {@link WorkerEngine} uses it. */
+@EnableConfigurationProperties(DispatchProperties.class)
+@ComponentScan("dev.dispatch.engine.cluster")
+class EmbeddedInstance {
+    /** Incremented by a version whose instances cannot share a cluster with older ones. */
+    private static final int PROTOCOL = 4;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    @Bean
+    MemberConfigCustomizer taskData(DispatchProperties properties) {
+        return config -> {
+            config.addMapConfig(new MapConfig("workers.*")
+                    .setInMemoryFormat(InMemoryFormat.OBJECT)
+                    .setBackupCount(properties.cluster().backups())
+                    .setStatisticsEnabled(false)
+                    .setMergePolicyConfig(new MergePolicyConfig(RegistryMergePolicy.class.getName(), 1)));
+            config.getMemberAttributeConfig().setAttribute(MemberConfig.PROTOCOL_VERSION, "" + PROTOCOL);
+            CompactType.register(config, ProtocolTypes.ofTasks());
+        };
+    }
+
+    /** Warns of each other instance that lacks a kind of this one. */
+    @Bean
+    SmartInitializingSingleton kindCheck(HazelcastInstance hazelcast) {
+        Cluster cluster = hazelcast.getCluster();
+        Consumer<Member> check = other -> missingKinds(cluster, other)
+                .forEach(kind -> log.warn(
+                        "The instance at {} has no Worker bean {}; its share of these workers waits until it stops",
+                        other.getAddress(),
+                        kind));
+        return () -> {
+            cluster.addMembershipListener(new MembershipAdapter() {
+                @Override
+                public void memberAdded(MembershipEvent event) {
+                    check.accept(event.getMember());
+                }
+            });
+            cluster.getMembers().forEach(check);
+        };
+    }
+
+    /** The processes of the instances that have a kind, the youngest last. */
+    static List<UUID> processes(Cluster cluster, String kind) {
+        return cluster.getMembers().stream()
+                .filter(member -> kinds(member).contains(kind))
+                .map(member -> UUID.fromString(member.getAttribute(MemberConfig.PROCESS)))
+                .toList();
+    }
+
+    /** The kinds of this instance that another one lacks. */
+    static Stream<String> missingKinds(Cluster cluster, Member other) {
+        return kinds(cluster.getLocalMember()).stream()
+                .filter(kind -> !kinds(other).contains(kind));
+    }
+
+    private static List<String> kinds(Member member) {
+        return member.getAttributes()
+                .getOrDefault(MemberConfig.KINDS, "")
+                .lines()
+                .toList();
+    }
+}

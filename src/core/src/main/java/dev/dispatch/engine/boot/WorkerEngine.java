@@ -1,0 +1,286 @@
+package dev.dispatch.engine.boot;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleService;
+import dev.dispatch.engine.cluster.AloneCheck;
+import dev.dispatch.engine.cluster.Drain;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.KindRunner;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/**
+ * Runs a dispatch center inside of an application, for its workers. The center has a context of its own, so its beans neither replace nor use
+ * those of the application.
+ */
+final class WorkerEngine
+        implements SmartLifecycle, BeanFactoryAware, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+    /** Starts before the web server and stops after it, so requests can always use workers. */
+    private static final int PHASE = DEFAULT_PHASE - 4_096;
+
+    /** How long running turns may take when the application stops. Compose kills it after 40 s. */
+    private static final Duration DRAIN = Duration.ofSeconds(10);
+
+    /** Turns get this time to end after they are interrupted. */
+    private static final Duration INTERRUPTION = Duration.ofSeconds(2);
+
+    /** How long turns wait for the application to become ready. A runner may never return, or wait for a turn. */
+    private static final Duration START = Duration.ofSeconds(30);
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final Map<String, KindRunner<?>> kinds = new ConcurrentSkipListMap<>();
+    private final Map<String, RosterClient> clients = new ConcurrentHashMap<>();
+    private final AnnotationConfigApplicationContext center;
+    private final InstantSource clock = InstantSource.system();
+    private final @Nullable BeanFactory database;
+    private Optional<WorkerStore> store = Optional.empty();
+    private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
+    private boolean awaitsReadiness;
+    private boolean takesTurns;
+    private volatile boolean running;
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param center has everything but {@link EmbeddedInstance}, and is not refreshed
+     * @param database the application, if its database keeps the workers
+     */
+    WorkerEngine(AnnotationConfigApplicationContext center, @Nullable BeanFactory database) {
+        this.center = center;
+        this.database = database;
+        center.register(EmbeddedInstance.class);
+        center.registerBean(
+                MemberConfigCustomizer.class,
+                () -> config -> config.getMemberAttributeConfig()
+                        .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
+                        .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
+        // Before the center gets rosters, whose turns would be late meanwhile
+        center.registerBean(SmartInitializingSingleton.class, () -> this::startKinds);
+        center.addApplicationListener(event -> {
+            if (event instanceof AvailabilityChangeEvent<?> change && change.getState() == LivenessState.BROKEN) {
+                breakDown();
+            }
+        });
+        background.setThreadNamePrefix("worker-schedules-");
+        background.setDaemon(true);
+    }
+
+    <S> Workers<S> add(WorkerKind<S> kind) {
+        KindRunner<S> runner = new KindRunner<>(kind, clock);
+        kinds.put(kind.name(), runner);
+        return runner.workers();
+    }
+
+    /** In the order of their names. */
+    Map<String, KindRunner<?>> kinds() {
+        return kinds;
+    }
+
+    Instances centers() {
+        return center.getBean(Instances.class);
+    }
+
+    AloneCheck alone() {
+        return center.getBean(AloneCheck.class);
+    }
+
+    /** Only a {@code SpringApplication} says when it is ready. */
+    @Override
+    public void setBeanFactory(BeanFactory application) {
+        awaitsReadiness = application.containsBean("springApplicationArguments");
+    }
+
+    @Override
+    public void start() {
+        try {
+            center.refresh();
+        } catch (RuntimeException e) {
+            stopKinds(); // their threads would keep the process
+            throw e;
+        }
+        running = true;
+        store.ifPresent(this::awaitLoaded);
+        background.setErrorHandler(center.getBean(TaskFailures.class).of("schedules"));
+        background.initialize();
+        if (awaitsReadiness) {
+            var unused =
+                    background.schedule(this::takeTurnsUnready, clock.instant().plus(START));
+        } else {
+            takeTurns();
+        }
+    }
+
+    /** So that a runner of the application finds its workers, however many there are. */
+    private void awaitLoaded(WorkerStore opened) {
+        opened.awaitLoaded();
+        // After a full stop, the instance that started first loads all workers
+        long start = System.nanoTime();
+        while (centers().self().state() == Instance.State.JOINING
+                && System.nanoTime() - start < START.toNanos()
+                && !clients.values().stream()
+                        .allMatch(client -> client.rosters().wereLoaded())) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
+        }
+    }
+
+    @Override
+    public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            takeTurns();
+        }
+    }
+
+    private synchronized void takeTurnsUnready() {
+        if (!takesTurns) {
+            log.warn("The application is not ready after {} s; turns begin all the same", START.toSeconds());
+            takeTurns();
+        }
+    }
+
+    private synchronized void takeTurns() {
+        if (running && !takesTurns) {
+            takesTurns = true;
+            center.getBean(Drain.class).takeWorkers();
+            Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
+            kinds.forEach((name, kind) -> kind.takeTurns(background, () -> EmbeddedInstance.processes(cluster, name)));
+        }
+    }
+
+    /** The member has ended, such as after an {@link OutOfMemoryError}. Other instances repeat the turns that run here. */
+    private void breakDown() {
+        kinds.values().forEach(kind -> {
+            kind.refuse("This instance has left its cluster, and needs a restart; use another one");
+            kind.endTurns();
+            kind.interruptTurns();
+        });
+    }
+
+    private void startKinds() {
+        DispatchProperties properties = center.getBean(DispatchProperties.class);
+        store = WorkerStore.open(properties, database, center.getBean(TaskFailures.class));
+        HeapBudget heap = HeapBudget.of(centers(), properties, clients.values());
+        kinds.values().forEach(kind -> start(kind, properties, heap));
+        center.getBean(Drain.class).awaitTurns(() -> kinds.values().stream().allMatch(KindRunner::isIdle));
+        Map<String, Rosters> rosters = new HashMap<>();
+        clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
+        boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED
+                || kinds.values().stream()
+                        .anyMatch(runner -> runner.kind().settings().awaitStore());
+        store.ifPresent(opened -> opened.start(rosters, isAwaited));
+        Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
+        // Only this instance can hold the workers of a kind that the others lack
+        if (cluster.getMembers().stream()
+                .allMatch(other ->
+                        EmbeddedInstance.missingKinds(cluster, other).findAny().isEmpty())) {
+            center.getBean(Drain.class).defer();
+        }
+        log.info(
+                "{} runs the workers of {} in the cluster {}, at {}; other instances: {}",
+                centers().self().city(),
+                String.join(", ", kinds.keySet()),
+                properties.cluster().name(),
+                cluster.getLocalMember().getAddress(),
+                cluster.getMembers().size() - 1);
+        if (store.isEmpty()) {
+            log.warn("Workers are lost when the last instance stops; dispatch.store.type=application keeps them in the "
+                    + "database of the application");
+        }
+    }
+
+    private void start(KindRunner<?> runner, DispatchProperties properties, HeapBudget heap) {
+        HazelcastInstance member = center.getBean(HazelcastInstance.class);
+        TaskFailures failures = center.getBean(TaskFailures.class);
+        String kind = runner.kind().name();
+        RosterClient client = RosterClient.ofTasks(member, centers(), kind, store.isPresent(), properties, failures);
+        clients.put(kind, client);
+        runner.start(member, client, heap, store, failures);
+    }
+
+    /** Lets running turns end, interrupts the rest, saves, and leaves the cluster. Other instances repeat interrupted turns at once. */
+    @Override
+    public void stop() {
+        synchronized (this) {
+            running = false;
+        }
+        background.shutdown();
+        kinds.values().forEach(KindRunner::endTurns);
+        if (!awaitDrained(DRAIN)) {
+            kinds.values().forEach(KindRunner::interruptTurns);
+            if (!awaitDrained(INTERRUPTION)) {
+                log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
+            }
+        }
+        stopKinds();
+        center.close();
+    }
+
+    private boolean awaitDrained(Duration patience) {
+        LifecycleService member = center.getBean(HazelcastInstance.class).getLifecycleService();
+        long start = System.nanoTime();
+        while (!kinds.values().stream().allMatch(KindRunner::haveTurnsEnded)) {
+            if (!member.isRunning() || System.nanoTime() - start > patience.toNanos()) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));
+        }
+        return true;
+    }
+
+    private void stopKinds() {
+        // Only now, as turns may change other workers; and before the last save, which must have all that was
+        // acknowledged
+        kinds.values().forEach(kind -> kind.refuse("This instance is stopping, and accepts no more calls"));
+        kinds.values().forEach(KindRunner::stop);
+        store.ifPresent(WorkerStore::stop);
+        clients.values().forEach(RosterClient::close);
+    }
+
+    /** Spring's tests pause the contexts that they cache, but a center cannot start twice. */
+    @Override
+    public boolean isPauseable() {
+        return false;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

@@ -1,0 +1,160 @@
+package dev.dispatch.engine.boot;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.InvalidSettingsException;
+import dev.dispatch.engine.settings.UnknownSettings;
+import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import java.util.Map;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerConfiguration;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Runs the {@link Worker} beans of an application, and adds {@link Workers} for each. */
+@AutoConfiguration
+@ConditionalOnBean(Worker.class)
+class WorkersAutoConfiguration {
+    private static final String STORE = "dispatch.store.type";
+    private static final String HAZELCAST_LOGGER = "com.hazelcast";
+
+    /** The values of {@code dispatch.store.type} in an application. Other centers do not know the first. */
+    private enum StoreType {
+        APPLICATION,
+        SQLITE,
+        NONE
+    }
+
+    @Bean
+    WorkerEngine workerEngine(
+            ConfigurableApplicationContext application,
+            ObjectProvider<LoggingSystem> logging,
+            ObjectProvider<MeterRegistry> meters) {
+        LoggingSystem loggers =
+                logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader()));
+        if (application.getBeanNamesForType(HazelcastInstance.class).length == 0) {
+            silenceHazelcast(loggers);
+        }
+        StoreType store =
+                bind(application.getEnvironment(), STORE, StoreType.class).orElse(StoreType.NONE);
+        ConfigurableEnvironment environment = environment(application, store);
+        bind(environment, "dispatch", DispatchProperties.class); // refuses an invalid setting before anything starts
+        AnnotationConfigApplicationContext center = new AnnotationConfigApplicationContext();
+        center.setEnvironment(environment);
+        center.registerBean(LoggingSystem.class, () -> loggers);
+        center.registerBean(MeterRegistry.class, () -> meters.getIfAvailable(SimpleMeterRegistry::new));
+        center.registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
+        return new WorkerEngine(center, store == StoreType.APPLICATION ? application : null);
+    }
+
+    /** Hazelcast logs each connection to a lost center, and more that is expected, with stack traces. */
+    private static void silenceHazelcast(LoggingSystem loggers) {
+        // Not a property: the level can also come from a group of loggers or from logback.xml
+        LoggerConfiguration logger = loggers.getLoggerConfiguration(HAZELCAST_LOGGER);
+        if (logger == null || logger.getConfiguredLevel() == null) {
+            loggers.setLogLevel(HAZELCAST_LOGGER, LogLevel.OFF);
+        }
+    }
+
+    static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
+        try {
+            return Binder.get(settings).bind(name, type);
+        } catch (BindException e) {
+            throw InvalidSettingsException.of(e);
+        }
+    }
+
+    /** The property sources of the application, in its order. */
+    private static ConfigurableEnvironment environment(ConfigurableApplicationContext application, StoreType store) {
+        // Not merge(): a new environment has system properties and variables of its own, which would come first
+        MutablePropertySources sources =
+                new MutablePropertySources(application.getEnvironment().getPropertySources());
+        sources.addFirst(
+                new MapPropertySource("dispatchStore", Map.of(STORE, store == StoreType.SQLITE ? "sqlite" : "none")));
+        sources.addLast(
+                new MapPropertySource("dispatchDefaults", Map.of("dispatch.cluster.name", clusterName(application))));
+        ConfigurableEnvironment environment = new AbstractEnvironment(sources) {};
+        ConfigurationPropertySources.attach(environment);
+        return environment;
+    }
+
+    /** By default, only the instances of one application form a cluster. */
+    private static String clusterName(ConfigurableApplicationContext application) {
+        String name = application.getEnvironment().getProperty("spring.application.name", "");
+        BeanFactory beans = application.getBeanFactory();
+        String packages =
+                AutoConfigurationPackages.has(beans) ? String.join(",", AutoConfigurationPackages.get(beans)) : "";
+        return !name.isBlank() ? name : packages.isEmpty() ? "workers" : packages;
+    }
+
+    @Bean
+    static BeanDefinitionRegistryPostProcessor workersRegistrar() {
+        return registry -> register((ConfigurableListableBeanFactory) registry, registry);
+    }
+
+    private static void register(ConfigurableListableBeanFactory beans, BeanDefinitionRegistry registry) {
+        List<String> kinds = List.of(beans.getBeanNamesForType(Worker.class, true, false));
+        UnknownSettings.warnInApplication(beans.getBean(Environment.class), kinds, WorkerSettings.class);
+        for (String kind : kinds) {
+            ResolvableType state = beans.getMergedBeanDefinition(kind)
+                    .getResolvableType()
+                    .as(Worker.class)
+                    .getGeneric(0);
+            if (state.resolve() == null) {
+                throw new IllegalStateException(
+                        "The bean '%s' must declare the type of its state, as in Worker<Site>".formatted(kind));
+            }
+            RootBeanDefinition workers = new RootBeanDefinition();
+            workers.setTargetType(ResolvableType.forClassWithGenerics(Workers.class, state));
+            workers.setInstanceSupplier(() -> workers(beans, kind, state));
+            workers.setLazyInit(false); // the engine must know all kinds when it starts
+            workers.addQualifier(new AutowireCandidateQualifier(Qualifier.class, kind));
+            registry.registerBeanDefinition(kind + "Workers", workers);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the bean has declared its type
+    private static <S> Workers<S> workers(ConfigurableListableBeanFactory beans, String kind, ResolvableType state) {
+        JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
+                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
+        WorkerSettings settings = WorkerSettings.of(Binder.get(beans.getBean(ConfigurableEnvironment.class)), kind);
+        return beans.getBean(WorkerEngine.class)
+                .add(new WorkerKind<>(
+                        kind,
+                        SingletonSupplier.of(() -> (Worker<S>) beans.getBean(kind, Worker.class)),
+                        new StateCodec<>(mapper, mapper.constructType(state.getType())),
+                        settings));
+    }
+}

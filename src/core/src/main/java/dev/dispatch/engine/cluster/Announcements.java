@@ -1,0 +1,91 @@
+package dev.dispatch.engine.cluster;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceAware;
+import com.hazelcast.nio.serialization.FieldKind;
+import dev.dispatch.engine.cluster.member.CompactType;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.stereotype.Component;
+
+/**
+ * Publishes application events at all centers. Best effort: a center that is joining can miss an event.
+ *
+ * <p>Hazelcast's replicated map is unsuitable for this: after a split, a member can ignore as many updates as there were before.
+ */
+@Component
+public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublisher events)
+        implements SmartInitializingSingleton {
+    static final String EXECUTOR = "announcements";
+
+    static final CompactType<Publication> TYPE = new CompactType<>(
+            "dispatch.announcement",
+            new Publication(null),
+            in -> new Publication(in.getFieldKind("event") == FieldKind.NOT_AVAILABLE ? null : in.readCompact("event")),
+            (out, publication) -> out.writeCompact("event", publication.event));
+
+    private static final Logger log = LoggerFactory.getLogger(Announcements.class);
+
+    /** Accepts announcements of other centers from now on: the listeners are registered. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        hazelcast.getUserContext().put(EXECUTOR, events);
+    }
+
+    /**
+     * Publishes an event here, and then at the other centers without waiting for them. Events can arrive in another order.
+     *
+     * @param event of a registered Compact type
+     */
+    public void announce(Object event) {
+        events.publishEvent(event);
+        try {
+            publishAt(
+                    hazelcast.getCluster().getMembers().stream()
+                            .filter(member -> !member.localMember())
+                            .toList(),
+                    event);
+        } catch (HazelcastException | IllegalStateException | RejectedExecutionException e) {
+            log.debug("Other centers may have missed {}", event, e);
+        }
+    }
+
+    /** Publishes an event only at these centers, without waiting for them. */
+    void publishAt(List<Member> members, Object event) {
+        hazelcast.getExecutorService(EXECUTOR).executeOnMembers(new Publication(event), members);
+    }
+
+    /** Publishes an event at the center that runs this task. */
+    static final class Publication implements Runnable, HazelcastInstanceAware {
+        private final @Nullable Object event;
+        private @Nullable ApplicationEventPublisher events;
+
+        Publication(@Nullable Object event) {
+            this.event = event;
+        }
+
+        @Override
+        public void setHazelcastInstance(HazelcastInstance hazelcast) {
+            events = (ApplicationEventPublisher) hazelcast.getUserContext().get(EXECUTOR);
+        }
+
+        @Override
+        public void run() {
+            if (event == null || events == null) {
+                return; // this center is still starting
+            }
+            try {
+                events.publishEvent(event);
+            } catch (RuntimeException e) {
+                log.warn("Could not handle the announcement {}", event, e); // Hazelcast would log it at the sender
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package dev.dispatch.engine.cluster;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.Instance.State;
+import dev.dispatch.engine.cluster.member.MemberPromotion;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.event.EventListener;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.stereotype.Component;
+
+/**
+ * Drains and resumes this center on request. A drained center is a lite member: it holds no data, and reaches that of the others. It does not
+ * resume when it loses the others: a machine that is cut off for maintenance would then run all stored workers a second time.
+ *
+ * <p>The center of an application that is still starting is a lite member, too, for as long as the others can do without it.
+ */
+@Component
+public class Drain implements DisposableBean {
+    private static final Duration STEP = Duration.ofMillis(200);
+
+    /** How long the last active center waits for a drained one to resume. {@code bin/cluster} kills a center after 30 s. */
+    private static final Duration HANDOVER = Duration.ofSeconds(15);
+
+    private static final Logger log = LoggerFactory.getLogger(Drain.class);
+
+    private final HazelcastInstance hazelcast;
+    private final Instances centers;
+    private final CityClaims claims;
+    private final ApplicationEventPublisher events;
+    private final int backups;
+    private final ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
+    private @Nullable Future<?> steps;
+    private volatile BooleanSupplier isIdle = () -> true;
+    private volatile boolean requested;
+    private volatile boolean isDeferred;
+
+    Drain(
+            HazelcastInstance hazelcast,
+            Instances centers,
+            CityClaims claims,
+            ApplicationEventPublisher events,
+            DispatchProperties properties,
+            TaskFailures failures) {
+        this.hazelcast = hazelcast;
+        this.centers = centers;
+        this.claims = claims;
+        this.events = events;
+        this.backups = properties.cluster().backups();
+        thread.setThreadNamePrefix("drain-");
+        thread.setDaemon(true);
+        thread.setErrorHandler(failures.of("drain"));
+        thread.initialize();
+    }
+
+    /** Keeps this center draining until {@code isIdle} says that no turn runs here. */
+    public void awaitTurns(BooleanSupplier isIdle) {
+        this.isIdle = isIdle;
+    }
+
+    /** Before the start: leaves the workers to the other centers until {@link #takeWorkers}, unless they need this one. */
+    public void defer() {
+        isDeferred = true;
+    }
+
+    public void takeWorkers() {
+        isDeferred = false;
+        thread.execute(this::step);
+    }
+
+    /** Makes this center a data member, now or after it was deferred. */
+    void join() {
+        if (mayWait()) {
+            centers.self().become(State.JOINING);
+            beginSteps();
+        } else {
+            MemberPromotion.promote(hazelcast);
+        }
+    }
+
+    /** Not if the others lack a member for their backups: one crash would then lose what this center has acknowledged. */
+    private boolean mayWait() {
+        return isDeferred
+                && !holdsData()
+                && centers.areEnough()
+                && dataMembers().size() > backups;
+    }
+
+    @EventListener
+    synchronized void on(InstanceEvent.DrainRequested request) {
+        requested = request.drain();
+        if (!request.drain()) {
+            isDeferred = false;
+        }
+        beginSteps();
+    }
+
+    private synchronized void beginSteps() {
+        if (steps == null) {
+            steps = thread.scheduleWithFixedDelay(this::step, STEP);
+        }
+    }
+
+    private synchronized void endSteps(LocalInstance self) {
+        if (steps != null && self.state() == State.ACTIVE && !requested) {
+            steps.cancel(false);
+            steps = null;
+        }
+    }
+
+    /** Moves towards the requested state. The next step repeats what has failed. */
+    private void step() {
+        LocalInstance self = centers.self();
+        if (!hazelcast.getLifecycleService().isRunning() || self.state() == State.LEAVING) {
+            return;
+        }
+        if (self.state() == State.JOINING && !mayWait()) {
+            promote(self);
+            self.become(State.ACTIVE);
+        }
+        if (requested && self.state() != State.DRAINING && holdsData()) {
+            log.info("{} is draining; its workers move to the other centers", self.city());
+            self.become(State.DRAINING);
+        }
+        if (self.state() == State.DRAINING) {
+            drain(self);
+        }
+        if (self.state() == State.DRAINED && !requested) {
+            resume(self);
+        }
+        endSteps(self);
+    }
+
+    /** Goes on if the request is withdrawn: Hazelcast cannot cancel a demotion. */
+    private void drain(LocalInstance self) {
+        if (holdsData() && dataMembers().size() == 1) {
+            log.warn("{} stops draining and stays active: no other center is left to take its workers", self.city());
+            requested = false;
+            centers.release(self.id());
+            self.become(State.ACTIVE);
+        } else if (MemberPromotion.demote(hazelcast) && (isIdle.getAsBoolean() || !requested)) {
+            log.info("{} is drained; it takes no workers until it is resumed or restarted", self.city());
+            self.become(State.DRAINED);
+            events.publishEvent(new InstanceEvent.CenterDrained(self.city()));
+        }
+    }
+
+    private void promote(LocalInstance self) {
+        MemberPromotion.promote(hazelcast);
+        centers.release(self.id());
+        try {
+            claims.renew(self); // the claim is gone if all active centers were lost meanwhile
+        } catch (StartRefusedException e) {
+            events.publishEvent(e);
+        }
+    }
+
+    private void resume(LocalInstance self) {
+        promote(self);
+        log.info("{} takes workers again", self.city());
+        self.become(State.ACTIVE);
+        events.publishEvent(new InstanceEvent.CenterResumed(self.city()));
+    }
+
+    /** Called at every center when a member is gone. */
+    void cancelIfLast() {
+        List<Member> holders = dataMembers();
+        if (holders.size() == 1
+                && centers.status(holders.get(0).getUuid())
+                        .filter(status -> status.state() == State.DRAINING)
+                        .isPresent()) {
+            MemberPromotion.cancelDemotion(hazelcast, holders.get(0));
+        }
+    }
+
+    /** Before the last active center leaves, it resumes a drained one and waits for it. Otherwise the workers would end with this center. */
+    void handOver() {
+        long start = System.nanoTime();
+        while (hazelcast.getLifecycleService().isRunning()
+                && holdsData()
+                && System.nanoTime() - start < HANDOVER.toNanos()) {
+            Optional<Instance> heir =
+                    centers.heirs(centers.self().id()).stream().findFirst();
+            if (heir.isEmpty() || heir.get().state() == State.ACTIVE) {
+                return;
+            }
+            centers.setDrained(heir.get(), false);
+            LockSupport.parkNanos(STEP.toNanos());
+        }
+    }
+
+    private boolean holdsData() {
+        return !hazelcast.getCluster().getLocalMember().isLiteMember();
+    }
+
+    private List<Member> dataMembers() {
+        return hazelcast.getCluster().getMembers().stream()
+                .filter(member -> !member.isLiteMember())
+                .toList();
+    }
+
+    @Override
+    public void destroy() {
+        thread.shutdown();
+    }
+}

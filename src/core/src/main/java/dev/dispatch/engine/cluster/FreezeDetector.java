@@ -1,0 +1,124 @@
+package dev.dispatch.engine.cluster;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Suspends beats after this process was frozen for so long that the cluster may have removed it, so that its copies may be stale.
+ * It takes no turns until others confirm that it is still a member, or it has rejoined, or for a limited time if it finds no other
+ * center. Then it acts alone, like one side of a split.
+ * Times are {@link System#nanoTime()}. Thread-safe.
+ */
+public final class FreezeDetector extends MembershipAdapter {
+    /** Enough for two attempts to find the cluster, and the merge. */
+    static final Duration MAX_SUSPENSION =
+            MemberConfig.MERGE_DELAY.multipliedBy(2).plusSeconds(2);
+
+    private static final Logger log = LoggerFactory.getLogger(FreezeDetector.class);
+
+    /** The others count from the last heartbeat, which may have been sent one interval before the freeze. Half a second is reserve. */
+    private final Duration unnoticed;
+
+    private long lastBeat;
+    private long suspendedUntil;
+    private Set<?> members = Set.of();
+    private volatile boolean confirming;
+
+    /** @param failureDetection the time after which a silent center is lost */
+    public FreezeDetector(Duration failureDetection) {
+        unnoticed = failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
+    }
+
+    /**
+     * Starts to watch a member, and returns what says whether turns are suspended. It must be asked at least once a second.
+     *
+     * @param askOthers asks other centers something that they answer only to a member
+     */
+    public BooleanSupplier watch(HazelcastInstance hazelcast, Supplier<CompletionStage<?>> askOthers) {
+        Cluster cluster = hazelcast.getCluster();
+        startAt(System.nanoTime(), cluster.getMembers());
+        hazelcast.getLifecycleService().addLifecycleListener(event -> {
+            if (event.getState() == LifecycleState.MERGED) {
+                rejoined();
+            }
+        });
+        cluster.addMembershipListener(this);
+        return () -> {
+            boolean suspends = suspendsBeat(System.nanoTime(), cluster.getMembers());
+            if (suspends && !confirming) {
+                long suspension = suspension();
+                CompletionStage<?> answer = askOthers.get();
+                confirming = true; // only now: a call that throws has no answer
+                answer.thenRun(() -> confirmed(suspension, cluster.getMembers()))
+                        .whenComplete((done, failure) -> confirming = false);
+            }
+            return suspends;
+        };
+    }
+
+    /**
+     * In a merge, only members of the smaller half get {@code MERGED}; those of the larger half see members join. A center that
+     * starts joins as a lite member, and proves nothing.
+     */
+    @Override
+    public void memberAdded(MembershipEvent event) {
+        if (!event.getMember().isLiteMember()) {
+            rejoined();
+        }
+    }
+
+    /** Must be called before the first beat. */
+    public synchronized void startAt(long nanoTime, Set<?> present) {
+        members = present;
+        lastBeat = nanoTime;
+        rejoined();
+    }
+
+    /** Returns whether to skip the beat at this time, and otherwise remembers the present members. */
+    public synchronized boolean suspendsBeat(long nanoTime, Set<?> present) {
+        if (nanoTime - lastBeat > unnoticed.toNanos() && members.size() != 1) { // nobody removes a lone center
+            log.warn(
+                    "This process was frozen for {} s and may have been removed from the cluster; it takes no turns"
+                            + " until another center confirms its membership, or for {} s",
+                    Duration.ofNanos(nanoTime - lastBeat).toSeconds(),
+                    MAX_SUSPENSION.toSeconds());
+            suspendedUntil = nanoTime + MAX_SUSPENSION.toNanos();
+        }
+        lastBeat = Math.max(lastBeat, nanoTime); // several threads ask
+        if (nanoTime - suspendedUntil < 0) {
+            return true;
+        }
+        members = present;
+        return false;
+    }
+
+    public synchronized void rejoined() {
+        suspendedUntil = lastBeat - unnoticed.toNanos(); // also for a thread that has read the time earlier
+    }
+
+    /** Identifies the current suspension. */
+    public synchronized long suspension() {
+        return suspendedUntil;
+    }
+
+    /**
+     * Others have answered a question that was asked during this suspension. If the members are not those of the last beat before it,
+     * that proves nothing: the remaining ones may be on this side of a split.
+     */
+    public synchronized void confirmed(long suspension, Set<?> present) {
+        if (suspension == suspendedUntil && present.equals(members)) {
+            rejoined();
+        }
+    }
+}

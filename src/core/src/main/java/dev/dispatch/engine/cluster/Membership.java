@@ -1,0 +1,224 @@
+package dev.dispatch.engine.cluster;
+
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.cluster.MembershipListener;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.LifecyclePhase;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.ProcessShutdown;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.ListenAddress;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.time.Duration;
+import java.time.Instant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import org.springframework.stereotype.Component;
+
+/**
+ * The membership of this center: announces when it joins and leaves, and publishes {@link InstanceEvent}s.
+ *
+ * <p>It stops after the web server and before the patrol, so superheroes take turns here until they have migrated.
+ */
+@Component
+class Membership implements SmartLifecycle, MembershipListener, ApplicationListener<ContextClosedEvent> {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+
+    private final HazelcastInstance hazelcast;
+    private final Instances centers;
+    private final CityClaims claims;
+    private final AloneCheck alone;
+    private final Drain drain;
+    private final int backups;
+    private final long patience;
+    private final boolean choosesAddress;
+    private final ApplicationEventPublisher events;
+    // Event listeners may wait for other centers, which Hazelcast's event threads must not do
+    private final ThreadPoolTaskScheduler listeners;
+    // Apart from them, because a check may wait for the lookup of names
+    private final ThreadPoolTaskScheduler checks;
+    private volatile boolean running;
+    private boolean hadOthers;
+    private int checksWithoutAddress;
+
+    Membership(
+            HazelcastInstance hazelcast,
+            Instances centers,
+            CityClaims claims,
+            AloneCheck alone,
+            Drain drain,
+            DispatchProperties properties,
+            ApplicationEventPublisher events,
+            TaskFailures failures) {
+        this.hazelcast = hazelcast;
+        this.centers = centers;
+        this.claims = claims;
+        this.alone = alone;
+        this.drain = drain;
+        this.backups = properties.cluster().backups();
+        this.patience = properties.cluster().failureDetection().dividedBy(CHECK_INTERVAL);
+        this.choosesAddress = ListenAddress.bindAddress(properties).isAnyLocalAddress();
+        this.events = events;
+        this.listeners = thread("membership-events-", failures);
+        this.checks = thread("membership-checks-", failures);
+    }
+
+    private static ThreadPoolTaskScheduler thread(String name, TaskFailures failures) {
+        ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
+        thread.setThreadNamePrefix(name);
+        thread.setErrorHandler(failures.of("membership"));
+        thread.setWaitForTasksToCompleteOnShutdown(true); // does not interrupt them; a check ends its own thread
+        thread.initialize();
+        return thread;
+    }
+
+    @Override
+    public void start() {
+        ProcessShutdown.requireNone();
+        CompactType.announce(hazelcast);
+        // only now: until the patrol has started, turns of superheroes here would be late
+        drain.join();
+        running = true;
+        LocalInstance self = centers.self();
+        hazelcast.getCluster().addMembershipListener(this);
+        hazelcast.getPartitionService().addPartitionLostListener(event -> {
+            if (event.getLostBackupCount() >= backups) {
+                self.noteLoss();
+            }
+        });
+        hazelcast.getLifecycleService().addLifecycleListener(event -> {
+            if (event.getState() == LifecycleState.MERGED) {
+                log.warn("{} rejoined the cluster after a split", self.city());
+                publish(new InstanceEvent.CenterRejoined(self.city()));
+                listeners.execute(() -> rejoin(self));
+            }
+        });
+        var unused = checks.scheduleWithFixedDelay(this::checkMember, CHECK_INTERVAL);
+        self.announceArrival();
+        publish(new InstanceEvent.CenterJoined(self.city()));
+    }
+
+    /** Announces the shutdown before the web server stops, so that open pages show it. */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (running) {
+            centers.self().become(Instance.State.LEAVING);
+        }
+    }
+
+    /** Migrates all data to other centers and leaves the cluster. */
+    @Override
+    public void stop() {
+        running = false;
+        drain.handOver();
+        hazelcast.shutdown();
+        checks.shutdown();
+        listeners.shutdown();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+
+    @Override
+    public int getPhase() {
+        return LifecyclePhase.MEMBERSHIP;
+    }
+
+    /** Announces this center: if it has rejoined the others after a split, they do not know its new id yet. */
+    @Override
+    public void memberAdded(MembershipEvent event) {
+        listeners.execute(centers.self()::announceAgain);
+    }
+
+    /** Publishes the event on the oldest remaining center only. */
+    @Override
+    public void memberRemoved(MembershipEvent event) {
+        listeners.execute(drain::cancelIfLast);
+        boolean oldest = event.getMembers().stream()
+                .filter(member -> !member.isLiteMember())
+                .findFirst()
+                .filter(member -> member.localMember())
+                .isPresent();
+        if (oldest) {
+            centers.status(event.getMember().getUuid())
+                    .map(status -> status.state() == Instance.State.LEAVING
+                            ? new InstanceEvent.CenterLeft(status.city())
+                            : new InstanceEvent.CenterLost(status.city()))
+                    .ifPresent(this::publish);
+        }
+    }
+
+    /** The two halves may have started apart, with different settings or the same city. */
+    void rejoin(LocalInstance self) {
+        try {
+            claims.renew(self);
+        } catch (StartRefusedException e) {
+            events.publishEvent(e);
+        } catch (HazelcastException e) {
+            // such as in a second split
+            var unused = listeners.schedule(() -> rejoin(self), Instant.now().plus(CHECK_INTERVAL));
+            throw e;
+        }
+    }
+
+    private void checkMember() {
+        if (!running || ProcessShutdown.inProgress()) {
+            return;
+        }
+        // Hazelcast stops the member in some cases without an event, for example when it runs out of memory
+        if (!hazelcast.getLifecycleService().isRunning()) {
+            end("is no longer a member of the cluster");
+        } else {
+            checkAddress(centers.self());
+            alone.run();
+        }
+    }
+
+    /**
+     * Ends the process if its address is gone and a new start would get another one: a member cannot change its address. Waits until other
+     * centers have taken over its heroes, because the address may come back; without others, the heroes live only here.
+     */
+    private void checkAddress(LocalInstance self) {
+        if (self.hasAddress()) {
+            checksWithoutAddress = 0;
+            hadOthers = hazelcast.getCluster().getMembers().size() > 1;
+            return;
+        }
+        checksWithoutAddress++;
+        if (checksWithoutAddress == 1) {
+            log.warn("{} lost its address {}; it is not ready until the address is back", self.city(), self.address());
+        }
+        if (checksWithoutAddress > patience && choosesAddress && hadOthers) {
+            MemberConfig.addressTowards(
+                            hazelcast.getConfig().getAdvancedNetworkConfig().getJoin())
+                    // Resolving the names of the others can take so long that the address is back
+                    .filter(other -> running && !other.isLoopbackAddress() && !self.hasAddress())
+                    .ifPresent(other -> end("lost its address %s and needs a new start to use %s"
+                            .formatted(self.address(), other.getHostAddress())));
+        }
+    }
+
+    private void end(String reason) {
+        checks.shutdown();
+        log.error("{} {}; this center ends", centers.self().city(), reason);
+        AvailabilityChangeEvent.publish(events, this, LivenessState.BROKEN);
+    }
+
+    private void publish(InstanceEvent event) {
+        listeners.execute(() -> events.publishEvent(event));
+    }
+}

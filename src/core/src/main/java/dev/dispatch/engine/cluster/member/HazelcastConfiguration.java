@@ -1,0 +1,98 @@
+package dev.dispatch.engine.cluster.member;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ListenerConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.core.LifecycleListener;
+import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.ListenAddress;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Starts the cluster member. Other packages add data structures with a {@link MemberConfigCustomizer}. */
+@Configuration(proxyBeanMethods = false)
+class HazelcastConfiguration {
+    /** How long a center asks to join a cluster that admits no members. */
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private static final Logger log = LoggerFactory.getLogger(HazelcastConfiguration.class);
+
+    @Bean
+    Config hazelcastConfig(DispatchProperties properties, ObjectProvider<MemberConfigCustomizer> customizers) {
+        Config config = MemberConfig.of(properties);
+        customizers.orderedStream().forEach(customizer -> customizer.customize(config));
+        return config;
+    }
+
+    /** Joins as a lite member, which holds no data: the cluster is not disturbed if the start is refused. */
+    @Bean(destroyMethod = "shutdown")
+    HazelcastInstance hazelcastInstance(Config config, DispatchProperties properties, LoggingSystem logging) {
+        ListenAddress.requireUsable(properties);
+        config.setLiteMember(true);
+        config.addListenerConfig(new ListenerConfig((LifecycleListener) event -> {
+            if (event.getState() == LifecycleState.SHUTTING_DOWN) {
+                // A thread of Hazelcast may still try to reconnect, and log the failure with a stack trace
+                logging.setLogLevel("com.hazelcast.internal.server.tcp", LogLevel.OFF);
+            }
+        }));
+        HazelcastInstance hazelcast = join(config, PATIENCE);
+        try {
+            // Spring does not close a context whose start or shutdown is waiting, for example for another center
+            SpringApplication.getShutdownHandlers().add(hazelcast::shutdown);
+        } catch (IllegalStateException stopping) {
+            hazelcast.shutdown();
+            ProcessShutdown.requireNone();
+        }
+        return hazelcast;
+    }
+
+    /**
+     * Joins the cluster, and asks again while it admits no members: one side of a split admits none while it merges with the
+     * other. Hazelcast ends a member that is not admitted.
+     *
+     * @throws StartRefusedException if the cluster still admits none after {@code patience}
+     */
+    static HazelcastInstance join(Config config, Duration patience) {
+        long start = System.nanoTime();
+        while (true) {
+            ProcessShutdown.requireNone();
+            MemberContext context = new MemberContext();
+            try {
+                return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(), context);
+            } catch (IllegalStateException e) {
+                if (!context.isRefused()) {
+                    throw e;
+                }
+            }
+            if (System.nanoTime() - start > patience.toNanos()) {
+                throw new StartRefusedException(
+                        "Cluster %s admits no centers, such as while two sides of a split merge; start again later"
+                                .formatted(config.getClusterName()));
+            }
+            log.warn("Cluster {} admits no centers at the moment; asking again", config.getClusterName());
+            LockSupport.parkNanos(RETRY_DELAY.toNanos());
+        }
+    }
+
+    @Bean
+    InstantSource clusterClock(HazelcastInstance hazelcast, DispatchProperties properties) {
+        return new ClusterClock(
+                hazelcast.getCluster()::getClusterTime,
+                System::nanoTime,
+                properties.cluster().failureDetection());
+    }
+}

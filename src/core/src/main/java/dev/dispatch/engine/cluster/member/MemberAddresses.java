@@ -1,0 +1,150 @@
+package dev.dispatch.engine.cluster.member;
+
+import com.hazelcast.config.TcpIpConfig;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.DispatchProperties.Cluster;
+import dev.dispatch.engine.settings.DispatchProperties.Discovery;
+import dev.dispatch.engine.settings.ListenAddress;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.Security;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Where to search for other centers. Names are resolved anew before each search. Thread-safe. */
+public class MemberAddresses extends TcpIpConfig {
+    /** How long a start waits for names that cannot be resolved. */
+    static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
+
+    /** Room for several clusters on one machine. A cluster without a member on one of these ports is not found. */
+    private static final int LOOPBACK_PORTS = 20;
+
+    private static final int MAX_PORT = 65_535;
+
+    /** All other texts with colons are IPv6 addresses without a port. */
+    private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[.*]|[^:]+):(\\d{1,5})");
+
+    /** Not an address, which would never be found. */
+    private static final Pattern NAME = Pattern.compile("(?![\\d.]+$)[\\w.-]+");
+
+    private static final Logger log = LoggerFactory.getLogger(MemberAddresses.class);
+
+    static {
+        // The JVM would remember a failed lookup for 10 s
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    }
+
+    private final Cluster cluster;
+    private final InetAddress bind;
+    private final Set<String> unknown = ConcurrentHashMap.newKeySet();
+
+    MemberAddresses(DispatchProperties properties) {
+        this.cluster = properties.cluster();
+        this.bind = ListenAddress.bindAddress(properties);
+    }
+
+    @Override
+    public List<String> getMembers() {
+        return cluster.members().stream().flatMap(this::addresses).distinct().toList();
+    }
+
+    /**
+     * Waits until all names are known: after one failed lookup, a center would start a cluster of its own. After {@code patience} it does,
+     * because the other centers may never have run.
+     *
+     * @throws StartRefusedException if an address is invalid, or if the name of a headless service is still unknown, which includes
+     *     this center
+     */
+    void awaitNames(Duration patience) {
+        long start = System.nanoTime();
+        getMembers();
+        while (!unknown.isEmpty() && System.nanoTime() - start < patience.toNanos()) {
+            LockSupport.parkNanos(LOOKUP_INTERVAL.toNanos());
+            ProcessShutdown.requireNone();
+            getMembers();
+        }
+        if (!unknown.isEmpty() && cluster.discovery() == Discovery.KUBERNETES) {
+            throw new StartRefusedException(
+                    "DISPATCH_CLUSTER_MEMBERS=%s: must be the DNS name of a headless service with publishNotReadyAddresses"
+                            .formatted(String.join(",", cluster.members())));
+        }
+    }
+
+    /** An entry of {@code DISPATCH_CLUSTER_MEMBERS} without its port. */
+    public static String host(String member) {
+        Matcher matcher = HOST_AND_PORT.matcher(member);
+        return matcher.matches() ? matcher.group(1) : member;
+    }
+
+    /** All addresses of a host, and 20 ports on loopback. By default, Hazelcast uses one address and tries three ports. */
+    private Stream<String> addresses(String member) {
+        Matcher matcher = HOST_AND_PORT.matcher(member);
+        if (matcher.matches()) {
+            int port = Integer.parseInt(matcher.group(2));
+            if (port < 1 || port > MAX_PORT) {
+                throw refused(member);
+            }
+            return resolve(matcher.group(1)).map(address -> text(address, port));
+        }
+        return resolve(member)
+                .flatMap(address -> address.isLoopbackAddress()
+                        ? onThisMachine(address)
+                        : Stream.of(text(address, cluster.port())));
+    }
+
+    /** Includes the own loopback address, such as 127.0.1.1, where the other centers of this machine are likely to be. */
+    private Stream<String> onThisMachine(InetAddress loopback) {
+        return Stream.of(loopback, bind)
+                .filter(InetAddress::isLoopbackAddress)
+                .flatMap(address -> IntStream.range(cluster.port(), cluster.port() + LOOPBACK_PORTS)
+                        .filter(port -> port <= MAX_PORT)
+                        .mapToObj(port -> text(address, port)));
+    }
+
+    /** A name may be unknown for a while, such as that of a container that has not started. */
+    private Stream<InetAddress> resolve(String host) {
+        try {
+            InetAddress[] addresses = lookUp(host);
+            if (unknown.remove(host)) {
+                log.info("DISPATCH_CLUSTER_MEMBERS: {} is resolved", host);
+            }
+            return Arrays.stream(addresses);
+        } catch (UnknownHostException e) {
+            if (!NAME.matcher(host).matches()) {
+                throw refused(host);
+            }
+            if (unknown.add(host)) {
+                log.warn("DISPATCH_CLUSTER_MEMBERS: cannot resolve {}; trying again with each search", host);
+            }
+            return Stream.of();
+        }
+    }
+
+    InetAddress[] lookUp(String host) throws UnknownHostException {
+        return InetAddress.getAllByName(host);
+    }
+
+    private static String text(InetAddress address, int port) {
+        String host = address.getHostAddress();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    private StartRefusedException refused(String wrong) {
+        return new StartRefusedException(
+                "DISPATCH_CLUSTER_MEMBERS=%s: must be host names or addresses, each with or without :port, such as [::1]:5701; invalid: %s"
+                        .formatted(String.join(",", cluster.members()), wrong));
+    }
+}

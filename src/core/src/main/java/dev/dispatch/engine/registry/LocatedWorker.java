@@ -1,0 +1,7 @@
+package dev.dispatch.engine.registry;
+
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.UUID;
+
+/** A worker, with the id and the city of the center where it lives now. */
+public record LocatedWorker(WorkerSnapshot worker, UUID centerId, String center) {}

@@ -1,0 +1,122 @@
+package dev.dispatch.engine.registry;
+
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerOrder;
+import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The rosters of a kind, for callers that wait: those of the cluster, or that of a unit test. */
+public interface RosterAccess {
+    int PAGE_SIZE = 1_000;
+
+    Set<Integer> keys();
+
+    /** The key of the roster of a name. */
+    int key(String name);
+
+    /** Throws an {@link InsufficientMemoryException} unless so many more bytes fit into the heaps. */
+    default void reserve(long bytes) {}
+
+    <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands);
+
+    /** Rosters that do not exist yet have no answer. */
+    <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query);
+
+    LocatedWorker locate(WorkerSnapshot worker);
+
+    /** Looks up the living worker of exactly this name, or else its latest tombstone. */
+    default WorkerLookup lookUp(String name) {
+        int key = key(name);
+        return query(Set.of(key), new RosterQuery.FindWorker(name)).getOrDefault(key, WorkerLookup.UNKNOWN);
+    }
+
+    default WorkerSelection.Count count(WorkerSelection selection) {
+        Map<Integer, WorkerSelection> parts = byKey(selection);
+        // Each roster gets all names of a query, so a long list goes to one roster after the other
+        Stream<Map<Integer, WorkerSelection.Count>> counts = selection.names().size() <= PAGE_SIZE
+                ? Stream.of(query(parts.keySet(), new RosterQuery.CountSelection(selection)))
+                : parts.entrySet().stream()
+                        .map(part -> query(Set.of(part.getKey()), new RosterQuery.CountSelection(part.getValue())));
+        return counts.flatMap(each -> each.values().stream())
+                .reduce(WorkerSelection.Count.NONE, WorkerSelection.Count::plus);
+    }
+
+    /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
+    default int terminate(UUID command, WorkerSelection selection, long now) {
+        return change(selection, part -> new RosterCommand.Terminate(command, part, now));
+    }
+
+    /** Sends each roster a command for its part of a selection, and returns the sum of the answers. */
+    default int change(WorkerSelection selection, Function<WorkerSelection, RosterCommand<Integer>> command) {
+        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        resolve(selection).forEach((key, part) -> commands.put(key, command.apply(part)));
+        return sum(commands);
+    }
+
+    /** Executes one command for each roster, and returns the sum of the answers. */
+    default int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        return execute(commands).values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    /**
+     * The part of a selection for each roster. Members can run on JDKs that know different letters besides ASCII: the owners search for
+     * these, so that their backups change the same workers.
+     */
+    default Map<Integer, WorkerSelection> resolve(WorkerSelection selection) {
+        Map<Integer, WorkerSelection> parts = byKey(selection);
+        String search = selection.search();
+        if (search != null && !StandardCharsets.US_ASCII.newEncoder().canEncode(search)) {
+            WorkerSelection none = new WorkerSelection(List.of(), null, selection.enlistedUntil());
+            parts.replaceAll((key, part) -> none); // such a roster may have executed the command before
+            WorkerQuery query = new WorkerQuery(search, WorkerOrder.NAME, false, null);
+            query(keys(), new RosterQuery.SelectWorkers(query, Integer.MAX_VALUE))
+                    .forEach((key, found) -> parts.put(
+                            key,
+                            none.withNames(found.workers().stream()
+                                    .map(WorkerSnapshot::name)
+                                    .toList())));
+        }
+        return parts;
+    }
+
+    /** The part of a selection for each roster that may have some of its workers. */
+    private Map<Integer, WorkerSelection> byKey(WorkerSelection selection) {
+        Map<Integer, WorkerSelection> parts = new HashMap<>();
+        if (selection.search() != null) {
+            keys().forEach(key -> parts.put(key, selection));
+        } else {
+            selection.names().stream()
+                    .collect(Collectors.groupingBy(this::key))
+                    .forEach((key, names) -> parts.put(key, selection.withNames(names)));
+        }
+        return parts;
+    }
+
+    /** All workers of a roster, read page by page. */
+    default Stream<List<WorkerSnapshot>> pages(int key) {
+        WorkerQuery all = new WorkerQuery("", WorkerOrder.NAME, false, null);
+        return Stream.iterate(
+                page(key, all),
+                page -> !page.isEmpty(),
+                page -> page.size() < PAGE_SIZE ? List.of() : page(key, all.startingAfter(page.get(page.size() - 1))));
+    }
+
+    private List<WorkerSnapshot> page(int key, WorkerQuery query) {
+        Roster.Slice page = query(Set.of(key), new RosterQuery.SelectWorkers(query, PAGE_SIZE))
+                .get(key);
+        return page == null ? List.of() : page.workers();
+    }
+}

@@ -1,0 +1,260 @@
+package dev.dispatch.engine.registry;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.core.LocalMemberResetException;
+import com.hazelcast.partition.NoDataMemberInClusterException;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.registry.RegistryUnavailableException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.stereotype.Component;
+
+/**
+ * Sends commands and queries to rosters, waits for the answers, and retries when members leave or do not answer. A retried command
+ * keeps its id, so it is executed once. It is retried until its owner and backups acknowledge it, for ten seconds at most.
+ *
+ * @param nanoTime of a simulation, or that of the system; {@code parkNanos} waits in the same time
+ */
+@Component
+public record RosterClient(
+        Rosters rosters,
+        Instances centers,
+        RosterMerges merges,
+        DispatchProperties properties,
+        LongSupplier nanoTime,
+        LongConsumer parkNanos)
+        implements RosterAccess {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+
+    private static final String UNKNOWN = "the change may or may not have been made";
+
+    @Autowired
+    RosterClient(Rosters rosters, Instances centers, RosterMerges merges, DispatchProperties properties) {
+        this(rosters, centers, merges, properties, System::nanoTime, LockSupport::parkNanos);
+    }
+
+    /** The client of workers whose turns run once. */
+    public static RosterClient ofTasks(
+            HazelcastInstance hazelcast,
+            Instances centers,
+            String kind,
+            boolean stored,
+            DispatchProperties properties,
+            TaskFailures failures) {
+        Rosters rosters = new Rosters(hazelcast, centers, kind, stored);
+        return new RosterClient(rosters, centers, new RosterMerges(hazelcast, rosters, failures), properties);
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return rosters.all();
+    }
+
+    @Override
+    public int key(String name) {
+        return rosters.key(name);
+    }
+
+    @Override
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return rosters.locate(worker);
+    }
+
+    <R> R execute(int key, RosterCommand<R> command) {
+        return Objects.requireNonNull(execute(Map.of(key, command)).get(key));
+    }
+
+    /** Executes one command per roster, in parallel. */
+    @Override
+    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+        int mergesBefore = merges.started();
+        requireWritable();
+        long start = nanoTime.getAsLong();
+        boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
+        Map<Integer, Long> before =
+                awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
+        Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
+        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, command)));
+        Map<Integer, R> answers = new HashMap<>();
+        commands.forEach((key, command) -> {
+            Supplier<CompletionStage<@Nullable R>> repeat = () -> {
+                requireStillWritable(mergesBefore);
+                return rosters.submit(key, command);
+            };
+            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
+        });
+        before.forEach((key, position) -> awaitSaved(start, key, position));
+        requireStillWritable(mergesBefore);
+        return answers;
+    }
+
+    /** Waits until the store has all changes of a roster that were made since it was at a position. */
+    private void awaitSaved(long start, int key, long before) {
+        long position = awaitLoaded(start, key, new RosterQuery.FindPosition());
+        while (!awaitLoaded(start, key, new RosterQuery.IsSaved(position))) {
+            pause(start, "The change is made, but the store has not confirmed it yet");
+        }
+        // a roster that has lost all its copies is loaded again, perhaps without the change
+        if (!awaitLoaded(start, key, new RosterQuery.IsSaved(before))) {
+            throw new RegistryUnavailableException(
+                    "The heroes were loaded again from the store, or merged after a split; " + UNKNOWN, null);
+        }
+    }
+
+    /** Waits for any other idempotent change, with the same retries. */
+    <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> call) {
+        int mergesBefore = merges.started();
+        requireWritable();
+        R answer = await(() -> {
+            requireStillWritable(mergesBefore);
+            return call.get();
+        });
+        requireStillWritable(mergesBefore);
+        return answer;
+    }
+
+    /** Without a store, rosters that do not exist yet have no answer. */
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        return query(nanoTime.getAsLong(), keys, query);
+    }
+
+    private <R> Map<Integer, R> query(long start, Set<Integer> keys, RosterQuery<R> query) {
+        return await(
+                start,
+                () -> rosters.submit(keys, query),
+                answers -> answers.size() == keys.size() || !rosters.areStored());
+    }
+
+    /** Whether rosters may change now: there are enough centers, and this one does not merge with others. */
+    public boolean isWritable() {
+        return centers.areEnough() && !merges.inProgress();
+    }
+
+    public void close() {
+        merges.destroy();
+    }
+
+    /** Throws an exception if no change can be acknowledged now. */
+    void requireWritable() {
+        if (!centers.areEnough()) {
+            throw tooFew("changes are refused until there are enough");
+        }
+        if (merges.inProgress()) {
+            throw merging("changes are refused until its workers are merged");
+        }
+    }
+
+    /**
+     * A command waits for its backups until unreachable members are removed, so it can be executed while too few centers are left. The other
+     * side of a split may accept other changes, so it must not be acknowledged here. Neither must one during which a merge began: it may
+     * be missing in the copies that are merged, or be executed on the other side, before the merge.
+     */
+    private void requireStillWritable(int mergesBefore) {
+        if (!centers.areEnough()) {
+            throw tooFew(UNKNOWN);
+        }
+        if (merges.started() != mergesBefore) {
+            throw merging(UNKNOWN);
+        }
+    }
+
+    private static RegistryUnavailableException merging(String effect) {
+        return new RegistryUnavailableException("This center rejoins the others after a split; " + effect, null);
+    }
+
+    private RegistryUnavailableException tooFew(String effect) {
+        return new RegistryUnavailableException(centers.shortage() + "; " + effect, null);
+    }
+
+    private <R> R awaitLoaded(long start, int key, RosterQuery<R> query) {
+        return this.<@Nullable R>await(start, () -> rosters.submit(key, query), Objects::nonNull);
+    }
+
+    private void pause(long start, String timedOut) {
+        // before await() times out with a less precise message
+        if (nanoTime.getAsLong() - start > TIMEOUT.toNanos() - ATTEMPT_TIMEOUT.toNanos()) {
+            throw new RegistryUnavailableException(timedOut, null);
+        }
+        parkNanos.accept(RETRY_DELAY.toNanos());
+    }
+
+    /** Waits for any other idempotent query, with the same retries. */
+    <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> call) {
+        return await(nanoTime.getAsLong(), () -> Rosters.guarded(call), any -> true);
+    }
+
+    private <R extends @Nullable Object> R await(long start, Supplier<CompletionStage<R>> call, Predicate<R> isLoaded) {
+        return await(start, call.get(), call, isLoaded);
+    }
+
+    /** Waits for an answer, and repeats the call if members leave or do not answer, or if rosters are not loaded yet. */
+    private <R extends @Nullable Object> R await(
+            long start, CompletionStage<R> sent, Supplier<CompletionStage<R>> call, Predicate<R> isLoaded) {
+        CompletionStage<R> answer = sent;
+        while (true) {
+            long left = Math.max(0, TIMEOUT.toNanos() - (nanoTime.getAsLong() - start));
+            try {
+                R received = answer.toCompletableFuture()
+                        .get(Math.min(left, ATTEMPT_TIMEOUT.toNanos()), TimeUnit.NANOSECONDS);
+                if (isLoaded.test(received)) {
+                    return received;
+                }
+                pause(start, rosters.whyMissing());
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
+                    throw RegistryUnavailableException.leaving(e);
+                }
+                if (e.getCause() instanceof NoDataMemberInClusterException
+                        && centers.self().state() != Instance.State.ACTIVE) {
+                    throw tooFew("resume or start a center");
+                }
+                boolean membersLeave = e.getCause() instanceof IndeterminateOperationStateException
+                        || e.getCause() instanceof LocalMemberResetException
+                        || e.getCause() instanceof NoDataMemberInClusterException;
+                if (!membersLeave) {
+                    throw new IllegalStateException("A command or query of a roster failed", e.getCause());
+                }
+                parkNanos.accept(RETRY_DELAY.toNanos());
+            } catch (TimeoutException e) {
+                if (left <= ATTEMPT_TIMEOUT.toNanos()) {
+                    throw new RegistryUnavailableException(
+                            "The cluster did not answer in time; the request may or may not have been executed", e);
+                }
+                // a slow answer to an earlier attempt is as good
+                answer = answer.applyToEither(call.get(), Function.identity());
+                continue;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new RegistryUnavailableException("Interrupted; the request may or may not have been executed", e);
+            }
+            answer = call.get();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package dev.dispatch.engine.registry;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent;
+import com.hazelcast.core.LifecycleListener;
+import com.hazelcast.map.IMap;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.registry.protocol.PlannedTermination;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.roster.Roster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
+import org.springframework.stereotype.Component;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Merges the rosters of this center, and then its planned terminations, into the cluster that it rejoins after a split, until their owners
+ * and backups acknowledge it. Merging twice changes nothing.
+ *
+ * <p>Hazelcast merges them once as well. What fails then, such as when the link breaks again, is gone: terminated workers would be back,
+ * and acknowledged ones lost.
+ *
+ * <p>Until all are merged, {@link RosterClient} acknowledges no changes here. The copies would miss them before the center has rejoined.
+ * Afterwards they could hit an older worker of the same name, which the other side still has. If several centers rejoin together, a center may
+ * acknowledge a change to a roster that its owner has copied milliseconds before; only Hazelcast merges that change.
+ */
+@Component
+class RosterMerges implements LifecycleListener, DisposableBean {
+    private static final int RETRY_SECONDS = 1;
+    private static final int TIMEOUT_SECONDS = 10;
+
+    private final Rosters rosters;
+    private final IMap<UUID, PlannedTermination> plans;
+    private final ErrorHandler failures;
+    private final Queue<Supplier<CompletionStage<Boolean>>> unmerged = new ConcurrentLinkedQueue<>();
+    private final Queue<Supplier<CompletionStage<Boolean>>> unmergedPlans = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger started = new AtomicInteger();
+    private volatile boolean rejoining;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "roster-merges"));
+
+    RosterMerges(HazelcastInstance hazelcast, Rosters rosters, TaskFailures failures) {
+        this.rosters = rosters;
+        this.plans = hazelcast.getMap(PlannedTerminations.MAP);
+        this.failures = failures.of("merge");
+        hazelcast.getLifecycleService().addLifecycleListener(this);
+        var unused =
+                thread.scheduleWithFixedDelay(logged(this::mergeAll), RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The number of merges that have started, complete or not. */
+    int started() {
+        return started.get();
+    }
+
+    /** Whether this center is rejoining a cluster, or has data that is not merged into it yet. */
+    boolean inProgress() {
+        return rejoining || !unmerged.isEmpty() || !unmergedPlans.isEmpty();
+    }
+
+    /** Called by the thread that merges, before it empties this member and after it has rejoined. */
+    @Override
+    public void stateChanged(LifecycleEvent event) {
+        switch (event.getState()) {
+            case MERGING -> {
+                rejoining = true;
+                started.incrementAndGet();
+                rosters.own().forEach(key -> logged(() -> copy(key)).run());
+                logged(this::copyPlans).run();
+            }
+            case MERGED, MERGE_FAILED -> {
+                rejoining = false;
+                thread.execute(logged(this::mergeAll));
+            }
+            default -> {}
+        }
+    }
+
+    private void copy(int key) {
+        Roster copy = rosters.copy(key);
+        if (copy != null) {
+            unmerged.add(() -> rosters.submit(key, new RosterCommand.MergeRoster(copy)));
+        }
+    }
+
+    private void copyPlans() {
+        plans.getAll(plans.localKeySet())
+                .forEach((id, plan) ->
+                        unmergedPlans.add(() -> plans.submitToKey(id, new PlannedTermination.MergeTermination(plan))));
+    }
+
+    private void mergeAll() {
+        int merge = started.get(); // before the check
+        if (rejoining) {
+            return; // this member would merge them into its own map, which it is about to empty
+        }
+        send(unmerged, merge);
+        if (unmerged.isEmpty()) { // a plan that is due applies to all rosters
+            send(unmergedPlans, merge);
+        }
+    }
+
+    /** Sends all at once, because each may wait for a backup. What is answered after another merge has begun is sent again. */
+    private void send(Queue<Supplier<CompletionStage<Boolean>>> merges, int since) {
+        List<CompletableFuture<?>> answers = new ArrayList<>();
+        merges.forEach(merge -> logged(() -> answers.add(merge.get()
+                        .thenRun(() -> merges.removeIf(each -> each == merge && started.get() == since))
+                        .toCompletableFuture()))
+                .run());
+        logged(() -> CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join())
+                .run();
+    }
+
+    /** One failure must end neither the other merges nor the repetition. */
+    private Runnable logged(Runnable task) {
+        return new DelegatingErrorHandlingRunnable(task, failures);
+    }
+
+    @Override
+    public void destroy() {
+        thread.shutdownNow();
+    }
+}

@@ -1,0 +1,84 @@
+package dev.dispatch.engine.registry.protocol;
+
+import com.hazelcast.core.ReadOnly;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerSelection;
+import java.util.UUID;
+
+/** A command that changes nothing, so that only the owner of a roster executes it. */
+public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
+    /** Asks for the first workers of a query. */
+    record SelectWorkers(WorkerQuery query, int limit) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            return roster.select(query, limit);
+        }
+    }
+
+    /** Asks for about every {@code step}-th worker of a query. */
+    record SampleWorkers(WorkerQuery query, int step) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            return roster.sample(query, step);
+        }
+    }
+
+    /** Looks up a worker by name. */
+    record FindWorker(String name) implements RosterQuery<WorkerLookup> {
+        @Override
+        public WorkerLookup run(Roster roster) {
+            return roster.lookUp(name);
+        }
+    }
+
+    /** Counts the selected workers of a roster. */
+    record CountSelection(WorkerSelection selection) implements RosterQuery<WorkerSelection.Count> {
+        @Override
+        public WorkerSelection.Count run(Roster roster) {
+            return roster.count(selection);
+        }
+    }
+
+    /** Asks for changes that are not saved in the store yet. */
+    record FindUnsaved(int limit) implements RosterQuery<UnsavedChanges> {
+        @Override
+        public UnsavedChanges run(Roster roster) {
+            return roster.unsaved(limit);
+        }
+    }
+
+    /** Asks for the position after the last change. */
+    record FindPosition() implements RosterQuery<Long> {
+        @Override
+        public Long run(Roster roster) {
+            return roster.position();
+        }
+    }
+
+    /** Asks whether all changes before a position are saved in the store. */
+    record IsSaved(long position) implements RosterQuery<Boolean> {
+        @Override
+        public Boolean run(Roster roster) {
+            return roster.isSaved(position);
+        }
+    }
+
+    /** Asks for the size of a roster and its next deadline, and whether its home is a certain center. */
+    record Sweep(UUID center) implements RosterQuery<SweepReport> {
+        @Override
+        public SweepReport run(Roster roster) {
+            return new SweepReport(roster.size(), roster.nextBeatAt(), roster.isAt(center));
+        }
+    }
+
+    /**
+     * The state of a roster as the patrol needs it.
+     *
+     * @param nextTurnAt when the next beat is due; see {@link Roster#nextBeatAt}
+     * @param atHome whether the center that asked is the roster's home
+     */
+    record SweepReport(int workers, long nextTurnAt, boolean atHome) {}
+}

@@ -1,0 +1,5 @@
+/** The wire protocol of rosters and planned terminations: commands, queries, answers and their serialization. */
+@NullMarked
+package dev.dispatch.engine.registry.protocol;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,32 @@
+package dev.dispatch.engine.roster;
+
+import java.util.Comparator;
+import java.util.Objects;
+
+/**
+ * The end of a worker. Together with the name and the rules, it is enough to replay all turns of the worker.
+ *
+ * @param at in epoch milliseconds, as is {@code enlistedAt}
+ */
+public record Tombstone(Cause cause, long at, long enlistedAt, int turns) {
+    private static final Comparator<Tombstone> ORDER = Comparator.comparingLong(Tombstone::enlistedAt)
+            .thenComparingLong(Tombstone::at)
+            .thenComparingInt(Tombstone::turns)
+            .thenComparing(Tombstone::cause);
+
+    /** Accepts a cause that only newer centers know. */
+    public Tombstone {
+        cause = Objects.requireNonNullElse(cause, Cause.TERMINATED);
+    }
+
+    /** Why a worker is gone. */
+    public enum Cause {
+        FALLEN,
+        TERMINATED
+    }
+
+    /** The tombstone of the later worker. For one worker, the order is arbitrary, but the same everywhere. */
+    static Tombstone later(Tombstone a, Tombstone b) {
+        return ORDER.compare(a, b) < 0 ? b : a;
+    }
+}

@@ -1,0 +1,67 @@
+package dev.dispatch.engine.roster;
+
+import java.text.Normalizer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The identity of a worker, unique in the cluster: 1 to 64 code points in NFC, with single spaces between words and without
+ * control, format, line-separating or unpaired surrogate characters. Joiners between two visible characters are allowed: they are part of
+ * emoji and of words in some languages.
+ */
+public record WorkerName(String value) {
+    /** In code points. */
+    public static final int MAX_LENGTH = 64;
+
+    /** Such as the no-break spaces of text that was copied from a web page. */
+    private static final Pattern BLANKS = Pattern.compile("\\p{Zs}+");
+
+    private static final String VISIBLE = "[^\\p{Cc}\\p{Cf}\\p{Cs}\\p{Z}]";
+
+    /** Spaces and visible characters, which a joiner can follow if the next one is visible, too. */
+    private static final Pattern ALLOWED =
+            Pattern.compile("(?: |" + VISIBLE + "(?:[\\u200C\\u200D](?=" + VISIBLE + "))?)*+");
+
+    /**
+     * Trims and normalizes a name.
+     *
+     * @throws IllegalArgumentException if the name is empty, too long or contains a forbidden character; the message says which
+     */
+    public WorkerName {
+        value = withSpaces(value);
+        int length = value.codePointCount(0, value.length());
+        if (length == 0) {
+            throw new IllegalArgumentException("A name must have at least one character that is not white space");
+        }
+        if (length > MAX_LENGTH) {
+            throw new IllegalArgumentException(
+                    "A name has at most " + MAX_LENGTH + " characters, but this one has " + length);
+        }
+        String rest = ALLOWED.matcher(value).replaceFirst("");
+        if (!rest.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "A name has no control, format or line-separating characters, but this one has U+%04X"
+                            .formatted(rest.codePointAt(0)));
+        }
+    }
+
+    /** Trims and normalizes a name, without a check. Keeps its blanks: workers of earlier versions may have others than spaces. */
+    public static String normalize(String name) {
+        return Normalizer.normalize(name.strip(), Normalizer.Form.NFC);
+    }
+
+    /** Like {@link #normalize}, with one space for each run of blanks, as in the names of new workers. */
+    public static String withSpaces(String name) {
+        return BLANKS.matcher(normalize(name)).replaceAll(" ").strip();
+    }
+
+    /** The names that a worker may have if somebody looks for this one: first as given, then that of a new worker. */
+    public static Stream<String> spellings(String name) {
+        return Stream.of(normalize(name), withSpaces(name)).distinct();
+    }
+
+    @Override
+    public String toString() {
+        return value;
+    }
+}

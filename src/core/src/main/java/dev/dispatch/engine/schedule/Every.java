@@ -1,0 +1,61 @@
+package dev.dispatch.engine.schedule;
+
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntry;
+import java.time.Duration;
+
+/** A turn at once, and then one in each interval. */
+public final class Every extends Timing {
+    private static final long ENDLESS = FOREVER.toMillis();
+    private static final long MIN_STEP_MILLIS = 250;
+    private static final long MAX_STEP_MILLIS = 500;
+
+    private final long interval;
+
+    private Every(long interval) {
+        super(4, interval);
+        this.interval = interval;
+    }
+
+    public static Timing of(Duration interval) {
+        if (interval.compareTo(Duration.ofMillis(1)) < 0) {
+            throw new IllegalArgumentException("The interval must be at least 1 ms, not " + interval);
+        }
+        return new Every(interval.compareTo(FOREVER) < 0 ? interval.toMillis() : ENDLESS);
+    }
+
+    @Override
+    long first(long now, double place) {
+        return interval == ENDLESS ? now : Math.max(now, roundDown(now + (long) (interval * place)));
+    }
+
+    @Override
+    long next(long dueAt, long now) {
+        long next = following(dueAt);
+        return next > now ? next : next + ((now - next) / interval + 1) * interval;
+    }
+
+    @Override
+    long updated(long dueAt, long last, long now) {
+        return last == WorkerEntry.NO_TURN ? now : Math.max(now, following(last));
+    }
+
+    /** Spreads the workers that would be overdue, or have had no turn, over the interval. */
+    @Override
+    long deployed(long dueAt, long last, long now, double place) {
+        if (last != WorkerEntry.NO_TURN && following(last) > now) {
+            return following(last);
+        }
+        return dueAt - now <= interval ? dueAt : first(now, place);
+    }
+
+    private long following(long dueAt) {
+        return interval == ENDLESS ? Roster.NEVER : roundDown(dueAt + interval);
+    }
+
+    /** Workers with the same interval share deadlines, so that more turns begin at once, which is cheaper. */
+    private long roundDown(long millis) {
+        long step = Math.min(interval, Math.max(MIN_STEP_MILLIS, Math.min(MAX_STEP_MILLIS, interval / 8)));
+        return millis - Math.floorMod(millis, interval) % step;
+    }
+}

@@ -1,0 +1,102 @@
+package dev.dispatch.engine.schedule;
+
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import java.time.Duration;
+
+/**
+ * Gives a worker its next deadline by one schedule: when it is enlisted, and after a turn, an update and a deploy. Immutable.
+ *
+ * <p>In all methods, {@code last} is the deadline of the last committed turn, or {@link WorkerEntry#NO_TURN}. {@code place}, from 0 to 1, spreads the
+ * turns of many workers over an interval.
+ */
+public abstract sealed class Timing permits Once, Never, At, Every, Cron {
+    /** Longer than any program runs, and short enough that sums of times cannot overflow. */
+    static final Duration FOREVER = Duration.ofDays(365L * 1_000_000);
+
+    private static final int TYPE_BITS = 3;
+
+    /** The same for equal schedules, in all processes and versions: stores keep it. */
+    final long fingerprint;
+
+    Timing(int type, long value) {
+        this.fingerprint = value << TYPE_BITS | type;
+    }
+
+    /** The first turn of a new worker. */
+    abstract long first(long now, double place);
+
+    /** The turn after the one with this deadline. */
+    abstract long next(long dueAt, long now);
+
+    /** The next turn of a worker that was due at {@code dueAt}, and has got this schedule by an update. */
+    abstract long updated(long dueAt, long last, long now);
+
+    /** The same for a deploy. {@code dueAt} is in the future. */
+    abstract long deployed(long dueAt, long last, long now, double place);
+
+    final boolean hasTypeOf(Deadline deadline) {
+        return Long.numberOfTrailingZeros(deadline.schedule() ^ fingerprint) >= TYPE_BITS;
+    }
+
+    /** Whether this schedule applies to a worker with that deadline. */
+    public final boolean hasGiven(Deadline deadline) {
+        return deadline.schedule() == fingerprint;
+    }
+
+    public final Deadline afterEnlistment(long now, double place) {
+        return Deadline.planned(first(now, place), fingerprint);
+    }
+
+    /** After the turn with this deadline. An extra turn leaves the planned one as it is, also if that has become due meanwhile. */
+    public final Deadline afterTurn(Deadline taken, long now) {
+        long next = next(taken.at(), now);
+        boolean isExtra = hasGiven(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
+        return Deadline.planned(isExtra && next != Roster.NEVER ? taken.plannedAt() : next, fingerprint);
+    }
+
+    /** The latest time for the retry of a failed turn: the next time of this schedule that is still to come. */
+    public final long latestRetry(Deadline failed, long now) {
+        long next = afterTurn(failed, now).at();
+        return next > now ? next : next(next, now);
+    }
+
+    /** After a turn that has chosen the delay until the next one. */
+    public final Deadline afterDelay(Duration delay, long now) {
+        boolean isEndless = delay.compareTo(FOREVER) >= 0;
+        return Deadline.chosen(
+                isEndless ? Roster.NEVER : now + (delay.isNegative() ? 0 : delay.toMillis()), fingerprint);
+    }
+
+    /** Keeps the deadline if the schedule is the same. Also keeps a turn that is due because a caller or a turn has asked for it. */
+    public Deadline afterUpdate(Deadline before, long last, long now) {
+        if (hasGiven(before)) {
+            return before;
+        }
+        long planned = updated(before.at(), last, now);
+        boolean isRequested = before.at() <= now && !before.isPlanned() && before.schedule() != Deadline.UNKNOWN;
+        return new Deadline(isRequested ? Math.min(before.at(), planned) : planned, fingerprint, planned);
+    }
+
+    /**
+     * Applies this schedule if the worker had another one in the same state. Keeps a turn that is due, and a deadline that a turn has chosen:
+     * the schedule applies after that turn.
+     */
+    public Deadline afterDeploy(Deadline before, long last, long now, double place) {
+        if (hasGiven(before)) {
+            return before;
+        }
+        long dueAt = before.at();
+        boolean isUnknown = before.schedule() == Deadline.UNKNOWN;
+        if (isUnknown && last != WorkerEntry.NO_TURN) {
+            // The last turn may have chosen the deadline
+            boolean fits = last < dueAt && next(last, dueAt == Roster.NEVER ? now : dueAt - 1) == dueAt;
+            return fits ? Deadline.planned(dueAt, fingerprint) : Deadline.chosen(dueAt, fingerprint);
+        }
+        if (!isUnknown && !before.isPlanned()) {
+            return Deadline.chosen(dueAt, fingerprint);
+        }
+        return Deadline.planned(dueAt <= now ? dueAt : deployed(dueAt, last, now, place), fingerprint);
+    }
+}

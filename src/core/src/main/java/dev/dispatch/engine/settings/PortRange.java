@@ -1,0 +1,32 @@
+package dev.dispatch.engine.settings;
+
+import org.jspecify.annotations.Nullable;
+
+/** A range of at most 100 ports, both ends included. */
+public record PortRange(int first, int last) {
+    private static final int MAX_SIZE = 100;
+
+    public PortRange {
+        if (first < 1 || last > 65535 || last < first || last - first >= MAX_SIZE) {
+            throw new IllegalArgumentException("Not a range of at most 100 ports: " + first + "-" + last);
+        }
+    }
+
+    /** Parses {@code 4900-4920}, or {@code 4900} for a single port. Blank text is null. */
+    public static @Nullable PortRange valueOf(String text) {
+        if (text.isBlank()) {
+            return null;
+        }
+        String[] ends = text.strip().split("-", 2);
+        return new PortRange(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
+    }
+
+    public boolean contains(int port) {
+        return first <= port && port <= last;
+    }
+
+    @Override
+    public String toString() {
+        return first + "-" + last;
+    }
+}

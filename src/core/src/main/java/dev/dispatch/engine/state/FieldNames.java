@@ -1,0 +1,166 @@
+package dev.dispatch.engine.state;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.BeanDeserializerBuilder;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.util.NameTransformer;
+import tools.jackson.databind.util.TokenBuffer;
+
+/** Looks at the names in a JSON object before its class reads it: drops stale aliases, and reports to {@link Findings}. */
+final class FieldNames extends ValueDeserializerModifier {
+    /** Else only classes with aliases, an any-setter or unwrapped values are checked. The others report their unknown fields. */
+    private final boolean checksEveryClass;
+
+    FieldNames(boolean checksEveryClass) {
+        this.checksEveryClass = checksEveryClass;
+    }
+
+    @Override
+    public BeanDeserializerBuilder updateBuilder(
+            DeserializationConfig config, BeanDescription.Supplier bean, BeanDeserializerBuilder builder) {
+        builder.setIgnoreUnknownProperties(false);
+        for (BeanPropertyDefinition property : bean.get().findProperties()) {
+            if (!builder.hasProperty(property.getFullName())) {
+                builder.addIgnorable(property.getName()); // a computed getter
+            }
+        }
+        return builder;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
+        if (!(deserializer instanceof BeanDeserializerBase beans)) {
+            return deserializer;
+        }
+        Spelling spelling = spelling(config, bean.get(), beans);
+        boolean hasAliases = spelling.properties().stream()
+                .anyMatch(property -> !property.aliases().isEmpty());
+        boolean unwraps = bean.get().findProperties().stream()
+                .map(BeanPropertyDefinition::getPrimaryMember)
+                .anyMatch(member -> member != null
+                        && config.getAnnotationIntrospector().findUnwrappingNameTransformer(config, member) != null);
+        return checksEveryClass || hasAliases || unwraps || beans.hasAnySetter()
+                ? new Checking(beans, spelling, unwraps)
+                : beans;
+    }
+
+    private static Spelling spelling(DeserializationConfig config, BeanDescription bean, BeanDeserializerBase beans) {
+        Set<String> ignored = new HashSet<>(bean.getIgnoredPropertyNames());
+        JsonIgnoreProperties.Value ignorals =
+                config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
+        if (ignorals != null) {
+            ignored.addAll(ignorals.findIgnoredForDeserialization());
+        }
+        Map<String, SettableBeanProperty> settable = new LinkedHashMap<>();
+        beans.properties().forEachRemaining(property -> settable.put(property.getName(), property));
+        List<Spelling.Property> properties = new ArrayList<>();
+        for (BeanPropertyDefinition definition : bean.findProperties()) {
+            SettableBeanProperty property = settable.get(definition.getName());
+            if (property == null || ignored.contains(definition.getName())) {
+                ignored.add(definition.getName());
+            } else {
+                List<String> aliases = property.findAliases(config).stream()
+                        .map(PropertyName::getSimpleName)
+                        .filter(alias -> !settable.containsKey(alias))
+                        .toList();
+                properties.add(new Spelling.Property(definition.getName(), definition.getInternalName(), aliases));
+            }
+        }
+        return new Spelling(bean.getBeanClass(), properties, ignored, beans.isCaseInsensitive());
+    }
+
+    private static final class Checking extends DelegatingDeserializer {
+        private final Spelling spelling;
+        private final boolean unwraps;
+
+        Checking(ValueDeserializer<?> beans, Spelling spelling, boolean unwraps) {
+            super(beans);
+            this.unwraps = unwraps;
+            this.spelling = spelling;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> beans) {
+            // An annotation on the property may have made the names case-insensitive
+            boolean ignoresCase = beans instanceof BeanDeserializerBase contextual && contextual.isCaseInsensitive();
+            return new Checking(
+                    beans,
+                    new Spelling(spelling.type(), spelling.properties(), spelling.ignored(), ignoresCase),
+                    unwraps);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) {
+            // After a type id, the parser is already inside the object
+            if (!json.hasToken(JsonToken.START_OBJECT) && !json.hasToken(JsonToken.PROPERTY_NAME)) {
+                return super.deserialize(json, context);
+            }
+            Map<String, TokenBuffer> fields = new LinkedHashMap<>();
+            String name = json.hasToken(JsonToken.START_OBJECT) ? json.nextName() : json.currentName();
+            for (; name != null; name = json.nextName()) {
+                json.nextToken();
+                fields.put(name, context.bufferAsCopyOfValue(json));
+            }
+            check(fields.keySet(), Findings.of(context));
+            TokenBuffer checked = context.bufferForInputBuffering(json);
+            checked.writeStartObject();
+            fields.forEach((field, value) -> {
+                checked.writeName(field);
+                checked.append(value);
+            });
+            checked.writeEndObject();
+            try (JsonParser replay = checked.asParserOnFirstToken(context)) {
+                return super.deserialize(replay, context);
+            }
+        }
+
+        private void check(Set<String> fields, Findings findings) {
+            Spelling whole = spelling;
+            if (unwraps && _delegatee instanceof BeanDeserializerBase beans) {
+                Set<String> names = new HashSet<>();
+                beans.collectAllPropertyNamesTo(names);
+                whole = spelling.with(names);
+                // Jackson tells no handler about the unknown fields of such a record
+                whole.unknown(fields).forEach(findings::addUnknown);
+            }
+            String misspelling = whole.misspelling(fields);
+            if (misspelling != null) {
+                findings.addMisspelling(misspelling);
+            }
+            for (Spelling.Property property : spelling.properties()) {
+                // Jackson would take the last name. The first is the fresh one: a version writes its own fields first
+                List<String> names = fields.stream()
+                        .filter(field -> field.equals(property.name())
+                                || property.aliases().contains(field))
+                        .toList();
+                names.stream().skip(1).forEach(fields::remove);
+                property.aliases().forEach(alias -> findings.addAlias(alias, property.name()));
+            }
+        }
+
+        /** The fields of an unwrapped value are mixed with those of its owner, and may have a prefix. */
+        @Override
+        @SuppressWarnings("unchecked")
+        public ValueDeserializer<Object> unwrappingDeserializer(DeserializationContext context, NameTransformer names) {
+            return (ValueDeserializer<Object>) _delegatee.unwrappingDeserializer(context, names);
+        }
+    }
+}

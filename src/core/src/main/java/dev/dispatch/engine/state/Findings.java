@@ -1,0 +1,73 @@
+package dev.dispatch.engine.state;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
+
+/** What one read has noticed about the names of fields, at any depth. */
+final class Findings {
+    private final Set<String> unknown = new HashSet<>();
+    private final Map<String, Set<String>> namesByAlias = new HashMap<>();
+    private @Nullable String misspelling;
+
+    static Findings of(DeserializationContext context) {
+        // A deserializer of the application may start a read of its own
+        return context.getAttribute(Findings.class) instanceof Findings findings ? findings : new Findings();
+    }
+
+    boolean hasUnknown() {
+        return !unknown.isEmpty();
+    }
+
+    boolean isUnknown(String field) {
+        return unknown.contains(field);
+    }
+
+    void addUnknown(String field) {
+        unknown.add(field);
+    }
+
+    void addAlias(String alias, String name) {
+        namesByAlias.computeIfAbsent(alias, key -> new HashSet<>()).add(name);
+    }
+
+    Set<String> namesOf(String alias) {
+        return namesByAlias.getOrDefault(alias, Set.of());
+    }
+
+    void addMisspelling(String reason) {
+        if (misspelling == null) {
+            misspelling = reason;
+        }
+    }
+
+    @Nullable
+    String misspelling() {
+        return misspelling;
+    }
+
+    boolean needProofreading() {
+        return hasUnknown() || misspelling != null;
+    }
+
+    /** Notes the fields that no deserializer consumes. */
+    static final class Handler extends DeserializationProblemHandler {
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context,
+                JsonParser json,
+                ValueDeserializer<?> deserializer,
+                Object bean,
+                String name) {
+            of(context).addUnknown(name);
+            json.skipChildren();
+            return true;
+        }
+    }
+}

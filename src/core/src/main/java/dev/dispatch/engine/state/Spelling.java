@@ -1,0 +1,111 @@
+package dev.dispatch.engine.state;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names under which a class reads its properties.
+ *
+ * @param ignored names of computed getters, and names that the application has told Jackson to skip
+ */
+record Spelling(Class<?> type, List<Property> properties, Set<String> ignored, boolean ignoresCase) {
+    private static final Pattern SEPARATORS = Pattern.compile("[^\\p{L}\\p{N}]");
+
+    record Property(String name, String javaName, List<String> aliases) {}
+
+    /** The name without case and separators. */
+    static String letters(String name) {
+        return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
+    }
+
+    /** Also with properties of these names. */
+    Spelling with(Set<String> names) {
+        List<Property> all = new ArrayList<>(properties);
+        unknown(names).forEach(name -> all.add(new Property(name, name, List.of())));
+        return new Spelling(type, all, ignored, ignoresCase);
+    }
+
+    List<String> unknown(Set<String> fields) {
+        List<String> unknown = new ArrayList<>();
+        for (String field : fields) {
+            if (!ignored.contains(field) && !isRead(field)) {
+                unknown.add(field);
+            }
+        }
+        return unknown;
+    }
+
+    /** Returns the reason and the remedy if a missing property is among the fields under another spelling. */
+    @Nullable
+    String misspelling(Set<String> fields) {
+        List<String> unknown = unknown(fields);
+        if (unknown.isEmpty()) {
+            return null;
+        }
+        List<Property> missing = properties.stream()
+                .filter(property -> fields.stream().noneMatch(field -> reads(property, field)))
+                .toList();
+        List<String> matches = matches(
+                unknown,
+                missing,
+                (field, property) ->
+                        field.equals(letters(property.name())) || field.equals(letters(property.javaName())));
+        if (matches.isEmpty() && missing.size() == properties.size()) {
+            // A strategy that gave every field a prefix or suffix. One match among several fields may be chance
+            matches = matches(unknown, missing, (field, property) -> {
+                String name = letters(property.javaName());
+                return field.startsWith(name) || field.endsWith(name);
+            });
+            if (matches.size() < Math.min(2, unknown.size())) {
+                return null;
+            }
+        }
+        return matches.isEmpty() ? null : matches.get(0);
+    }
+
+    private boolean isRead(String field) {
+        for (Property property : properties) {
+            if (reads(property, field)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean reads(Property property, String field) {
+        for (String alias : property.aliases()) {
+            if (isSame(alias, field)) {
+                return true;
+            }
+        }
+        return isSame(property.name(), field);
+    }
+
+    private boolean isSame(String name, String field) {
+        return ignoresCase ? name.equalsIgnoreCase(field) : name.equals(field);
+    }
+
+    private List<String> matches(List<String> unknown, List<Property> missing, BiPredicate<String, Property> isMeant) {
+        List<String> matches = new ArrayList<>();
+        Set<Property> matched = new HashSet<>();
+        for (String field : unknown) {
+            missing.stream()
+                    .filter(property -> isMeant.test(letters(field), property) && matched.add(property))
+                    .findFirst()
+                    .ifPresent(property -> matches.add(explain(field, property)));
+        }
+        return matches;
+    }
+
+    private String explain(String field, Property property) {
+        return """
+                it has the field "%1$s", but %3$s now spells it "%2$s". Restore the naming strategy that wrote the state, \
+                pin that strategy with @JsonNaming on %3$s, or add @JsonAlias("%1$s") to %4$s""".formatted(field, property.name(), type.getSimpleName(), property.javaName());
+    }
+}

@@ -1,0 +1,197 @@
+package dev.dispatch.engine.state;
+
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.exc.InvalidDefinitionException;
+
+/**
+ * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. Fields that only another version of the application
+ * knows stay as they are. Thread-safe.
+ */
+public final class StateCodec<S> {
+    private static final Pattern LINE_BREAK = Pattern.compile("\\s*\\R\\s*");
+
+    /** A state that was read, with what {@link #write(Object, Decoded)} must keep of its JSON. */
+    public static final class Decoded<S> {
+        private final S state;
+        private final byte[] json;
+        private final Findings findings;
+
+        private Decoded(S state, byte[] json, Findings findings) {
+            this.state = state;
+            this.json = json;
+            this.findings = findings;
+        }
+
+        public S state() {
+            return state;
+        }
+    }
+
+    private final Class<?> type;
+    private final Comparison comparison;
+    private final ObjectWriter exactWriter;
+    private final ObjectWriter applicationWriter;
+    private final ObjectReader reader;
+
+    /** Checks the names of every object, which is too slow for every read. */
+    private final ObjectReader proofreader;
+
+    /** Takes the names of fields, the serializers and the modules from the application's mapper. */
+    public StateCodec(ObjectMapper mapper, JavaType type) {
+        KeptFields fields = new KeptFields();
+        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNames(false));
+        this.type = type.getRawClass();
+        this.comparison = new Comparison(fields, exact);
+        this.exactWriter = exact.writerFor(type);
+        this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
+        this.reader = exact.readerFor(type);
+        this.proofreader =
+                ExactMapper.from(mapper, type, fields, new FieldNames(true)).readerFor(type);
+    }
+
+    /** Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its fields in another way. */
+    public Decoded<S> read(byte[] json) {
+        Findings findings = new Findings();
+        S state;
+        try {
+            state = parse(reader, json, findings);
+        } catch (RuntimeException e) {
+            String misspelling = misspelling(json);
+            throw new IllegalStateException(misspelling != null ? misspelling : cannotRead(reason(e)), e);
+        }
+        String misspelling = findings.needProofreading() ? misspelling(json) : null;
+        if (misspelling != null) {
+            throw new IllegalStateException(misspelling);
+        }
+        return new Decoded<>(state, json, findings);
+    }
+
+    /** Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON. */
+    public @Nullable String misspelling(byte[] json) {
+        Findings findings = new Findings();
+        try {
+            var unused = parse(proofreader, json, findings);
+        } catch (RuntimeException e) {
+            // The names were checked before a constructor could miss a value. Other failures are for read to report
+        }
+        String misspelling = findings.misspelling();
+        return misspelling == null ? null : cannotRead(misspelling);
+    }
+
+    /** Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read. */
+    public boolean isEqual(S state, byte[] json) {
+        try {
+            S other = read(json).state();
+            // Both ways, as a comparison allows a copy to have a coarser time
+            return comparison.between(state, other) == null && comparison.between(other, state) == null;
+        } catch (IllegalStateException unreadable) {
+            return false;
+        }
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the state would not come back as it is. */
+    public byte[] write(S state) {
+        return writeChecked(state, null);
+    }
+
+    /** Writes the state that follows another one, with the unknown fields of that one. */
+    public byte[] write(S state, Decoded<S> before) {
+        return writeChecked(state, before.findings.hasUnknown() ? before : null);
+    }
+
+    private byte[] writeChecked(S state, @Nullable Decoded<S> before) {
+        try {
+            return writeChecked(exactWriter, state, before);
+        } catch (IllegalArgumentException refusal) {
+            // A deserializer or setter of the application may accept only what the application's mapper writes
+            try {
+                return writeChecked(applicationWriter, state, before);
+            } catch (IllegalArgumentException e) {
+                refusal.addSuppressed(e);
+                throw refusal;
+            }
+        }
+    }
+
+    private byte[] writeChecked(ObjectWriter writer, S state, @Nullable Decoded<S> before) {
+        byte[] json;
+        try {
+            // The turn may have changed the former state in place, so that state is read again
+            json = before == null
+                    ? writer.writeValueAsBytes(state)
+                    : new UnknownFields(writer, before.findings)
+                            .keep(before.json, parse(reader, before.json, new Findings()), state);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
+                            .formatted(reason(e))),
+                    e);
+        }
+        Difference difference;
+        try {
+            difference = comparison.between(state, parse(reader, json, new Findings()));
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + reasonAndRemedy(e)), e);
+        }
+        if (difference != null) {
+            throw new IllegalArgumentException(cannotKeep(difference.describe()));
+        }
+        return json;
+    }
+
+    private S parse(ObjectReader reader, byte[] json, Findings findings) {
+        ObjectReader reporting = reader.withAttribute(Findings.class, findings);
+        try (JsonParser parser = ExactDecimals.parser(reporting.createParser(json))) {
+            return reporting.readValue(parser);
+        }
+    }
+
+    private String cannotRead(String reason) {
+        return oneLine("Cannot read the state as %s: %s".formatted(type.getSimpleName(), reason));
+    }
+
+    private String cannotKeep(String reason) {
+        return oneLine("Cannot keep the state %s: %s".formatted(type.getSimpleName(), reason));
+    }
+
+    private static String oneLine(String text) {
+        return LINE_BREAK.matcher(text).replaceAll(" ");
+    }
+
+    private static String reasonAndRemedy(RuntimeException failure) {
+        if (failure instanceof InvalidDefinitionException e && e.getType() != null) {
+            Class<?> unreadable = e.getType().getRawClass();
+            if (e.getType().isAbstract() && unreadable.getName().startsWith("java.")) {
+                return "%s%s is abstract. Declare a concrete type, or mark the field with @JsonIgnore"
+                        .formatted(path(e), unreadable.getSimpleName());
+            }
+            if (e.getType().isAbstract()) {
+                return "%s%s is abstract, and the JSON names no subtype. Annotate it with @JsonTypeInfo(use = Id.SIMPLE_NAME)%s"
+                        .formatted(
+                                path(e), unreadable.getSimpleName(), unreadable.isSealed() ? "" : " and @JsonSubTypes");
+            }
+            return reason(e) + ". " + Difference.remedyFor(unreadable);
+        }
+        return reason(failure) + ". Use a value that Jackson can read, or mark the field with @JsonIgnore";
+    }
+
+    private static String reason(RuntimeException failure) {
+        return failure instanceof JacksonException e ? path(e) + e.getOriginalMessage() : failure.toString();
+    }
+
+    private static String path(JacksonException failure) {
+        StringBuilder path = new StringBuilder();
+        for (JacksonException.Reference step : failure.getPath()) {
+            path.append(step.getPropertyName() != null ? "." + step.getPropertyName() : "[" + step.getIndex() + "]");
+        }
+        return path.isEmpty() ? "" : Difference.shorten(path.toString()) + ": ";
+    }
+}

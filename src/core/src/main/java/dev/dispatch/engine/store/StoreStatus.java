@@ -1,0 +1,129 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/** How far this center's store is behind, and whether it answers. Thread-safe. */
+@Component
+public class StoreStatus {
+    /** Shorter troubles are normal, such as a restart of the database, or the time to save a huge batch. */
+    static final Duration TOLERANCE = Duration.ofSeconds(30);
+
+    private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
+
+    /** The end of a roster's changes at some time. */
+    private record Mark(long end, long at) {}
+
+    private final Counter errors;
+    private Map<Object, Mark> marks = new HashMap<>();
+    private volatile long unsaved;
+    private volatile int rejected;
+    private volatile long unsavedSince = Long.MIN_VALUE;
+    private volatile long keptUpAt = Long.MIN_VALUE;
+    private volatile @Nullable String failure;
+    private volatile long failingSince;
+
+    StoreStatus(MeterRegistry registry) {
+        errors = Counter.builder("dispatch.store.errors")
+                .description("Failed attempts to use the store")
+                .register(registry);
+        Gauge.builder("dispatch.store.unsaved", this, StoreStatus::unsaved)
+                .description("Changes of workers at this center that are not in the store yet")
+                .register(registry);
+        Gauge.builder(
+                        "dispatch.store.oldest.unsaved",
+                        this,
+                        status -> status.oldestUnsaved().toNanos() / 1e9)
+                .description("Age of the oldest change that is not in the store yet")
+                .baseUnit("seconds")
+                .register(registry);
+        Gauge.builder("dispatch.store.safe", () -> isSafe() ? 1 : 0)
+                .description("0 if the store rejects heroes, or has failed or been behind for more than 30 s; else 1")
+                .register(registry);
+    }
+
+    /**
+     * Whether heroes would survive a stop of all centers: false if the store rejects some, or has failed or been behind for more than 30 s.
+     */
+    public boolean isSafe() {
+        return isSafe(System.nanoTime());
+    }
+
+    boolean isSafe(long now) {
+        boolean behind = isLongAgo(unsavedSince, now) || isLongAgo(keptUpAt, now);
+        return !behind && rejected == 0 && (failure == null || now - failingSince <= TOLERANCE.toNanos());
+    }
+
+    private static boolean isLongAgo(long time, long now) {
+        return time != Long.MIN_VALUE && now - time > TOLERANCE.toNanos();
+    }
+
+    /** The number of changes that are not saved yet, with the heroes that the store rejects. */
+    public long unsaved() {
+        return unsaved;
+    }
+
+    /** The number of heroes that the store rejects, such as because of a constraint. The log has the reasons. */
+    public int rejected() {
+        return rejected;
+    }
+
+    /** The age of the oldest change that is not saved yet, or a little more; zero if there is none. */
+    public Duration oldestUnsaved() {
+        long since = unsavedSince;
+        return since == Long.MIN_VALUE ? Duration.ZERO : Duration.ofNanos(Math.max(0, System.nanoTime() - since));
+    }
+
+    /** Why changes cannot be saved; null if they can. */
+    public @Nullable String failure() {
+        return failure;
+    }
+
+    synchronized void report(Map<?, UnsavedChanges> rosters, int rejectedHeroes, long now) {
+        Map<Object, Mark> next = new HashMap<>();
+        rosters.forEach((roster, changes) -> {
+            if (changes.waiting() > 0 || changes.incomplete()) {
+                Mark mark = marks.get(roster);
+                boolean older = mark != null && (mark.end() > changes.from() || changes.incomplete());
+                next.put(roster, older ? mark : new Mark(changes.end(), now));
+            }
+        });
+        marks = next;
+        unsaved = rejectedHeroes
+                + rosters.values().stream().mapToLong(UnsavedChanges::waiting).sum();
+        rejected = rejectedHeroes;
+        unsavedSince = next.values().stream().mapToLong(Mark::at).min().orElse(Long.MIN_VALUE);
+    }
+
+    /** From the first call on, the store is behind unless the next one follows in time: a thread that hangs reports nothing else. */
+    void keptUp(long now) {
+        keptUpAt = now;
+    }
+
+    void succeeded() {
+        if (failure != null) {
+            log.info("The store answers again; saving {} changes", unsaved);
+            failure = null;
+        }
+    }
+
+    void failed(String reason) {
+        errors.increment();
+        if (failure == null) {
+            failingSince = System.nanoTime();
+        }
+        if (!reason.equals(failure)) {
+            log.warn("{}; retrying. Unsaved changes stay in memory", reason);
+        }
+        failure = reason;
+    }
+}

@@ -1,0 +1,336 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.Tombstone;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
+final class WorkerTable extends Database implements Dialect.Upsert {
+    /** Older ends are not loaded: no late command or merge needs them. */
+    private static final long ENDS_MILLIS = 3_600_000;
+
+    // The size of a batch, as far as the largest state allows
+    private static final int BATCH_BYTES = 32 << 20;
+    private static final int MIN_BATCH = 500;
+    private static final int MAX_BATCH = 5_000;
+
+    /** A larger deletion would keep other instances from writing to SQLite for too long. */
+    private static final int MAX_DELETED = 50_000;
+
+    private static final int SAMPLE_SIZE = 20;
+
+    /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
+    private static final long POSITIONS_PER_MILLI = 1_000;
+
+    private static final List<String> COLUMNS = List.of(
+            "kind",
+            "roster",
+            "name",
+            "state",
+            "enlisted_at",
+            "turn",
+            "next_turn_at",
+            "last_turn_at",
+            "took_millis",
+            "version",
+            "paused",
+            "failures",
+            "failed_turn_at",
+            "failing_since",
+            "failed_at",
+            "failure",
+            "ended_at",
+            "schedule",
+            "planned_at",
+            "edit",
+            "exact_state");
+
+    /**
+     * The rows after a key, with a plan that walks the primary key. With any other condition, or with statistics that call the kind rare,
+     * PostgreSQL may sort all remaining rows for each page. The subquery hides the kind from these statistics.
+     */
+    private static final String PAGE = "SELECT " + String.join(", ", COLUMNS)
+            + " FROM dispatch_workers WHERE (kind, roster, name) > ((SELECT ?), ?, ?) ORDER BY kind, roster, name LIMIT ";
+
+    private record Row(RosterId roster, WorkerSnapshot worker) {}
+
+    /** In bytes, of all that were loaded or saved. */
+    private int largestState;
+
+    WorkerTable(DataSource dataSource, Dialect dialect, String place) {
+        super(dataSource, dialect, place, "");
+    }
+
+    /** Creates or upgrades the table. */
+    void open() {
+        migrate("workers", "dispatch_history");
+    }
+
+    /** The kinds that have living workers. */
+    List<String> kinds() {
+        return query(jdbc ->
+                jdbc.queryForList("SELECT DISTINCT kind FROM dispatch_workers WHERE ended_at IS NULL", String.class));
+    }
+
+    /** The states of some living workers of a kind. */
+    List<byte[]> sample(String kind) {
+        return query(jdbc -> jdbc.query(
+                "SELECT state, exact_state FROM dispatch_workers WHERE kind = ? AND ended_at IS NULL ORDER BY roster, name LIMIT "
+                        + SAMPLE_SIZE,
+                (row, index) -> state(row),
+                kind));
+    }
+
+    /** How many rows to read or write at once. */
+    int batchSize() {
+        return largestState == 0 ? MIN_BATCH : Math.max(MIN_BATCH, Math.min(MAX_BATCH, BATCH_BYTES / largestState));
+    }
+
+    private void measure(WorkerSnapshot worker) {
+        largestState = Math.max(largestState, ((WorkerEntry) worker.state()).state().length);
+    }
+
+    @Override
+    public List<String> columns() {
+        return COLUMNS;
+    }
+
+    /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
+    @Override
+    public String sql(String source, List<String> parameters) {
+        List<String> changes = COLUMNS.stream()
+                .skip(3) // the key
+                .map(column -> column + " = excluded." + column)
+                .toList();
+        return """
+                INSERT INTO dispatch_workers AS old (%s) %s (%s) ON CONFLICT (kind, roster, name) DO UPDATE SET %s \
+                WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at \
+                AND old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))""".formatted(
+                        String.join(", ", COLUMNS), source, String.join(", ", parameters), String.join(", ", changes));
+    }
+
+    /** Saves the last of these workers of each name. Late and repeated calls are harmless. */
+    void save(Map<RosterId, List<WorkerSnapshot>> rosters) {
+        List<Row> distinct = new ArrayList<>(); // in one order, so that two instances cannot deadlock
+        new TreeMap<>(rosters).forEach((roster, workers) -> {
+            Map<String, WorkerSnapshot> latest = new TreeMap<>();
+            workers.forEach(worker -> latest.merge(
+                    worker.name(), worker, (old, next) -> next.enlistedAt() < old.enlistedAt() ? old : next));
+            latest.values().forEach(worker -> distinct.add(new Row(roster, worker)));
+        });
+        distinct.forEach(row -> measure(row.worker()));
+        int size = batchSize();
+        for (int from = 0; from < distinct.size(); from += size) {
+            List<@Nullable Object[]> rows = distinct.subList(from, Math.min(distinct.size(), from + size)).stream()
+                    .map(row -> values(row.roster(), row.worker()))
+                    .toList();
+            write(jdbc -> {
+                dialect.save(jdbc, this, rows);
+                return rows;
+            });
+        }
+    }
+
+    private static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
+        WorkerEntry task = (WorkerEntry) worker.state();
+        WorkerEntry.Failure failure = task.failure();
+        String exact = new String(task.state(), StandardCharsets.UTF_8);
+        String state = QueryableJson.of(exact);
+        return new @Nullable Object[] {
+            roster.kind(),
+            roster.key(),
+            worker.name(),
+            state,
+            worker.enlistedAt(),
+            worker.turns(),
+            worker.nextTurnAt() == Roster.NEVER ? null : worker.nextTurnAt(),
+            task.lastDueAt() == WorkerEntry.NO_TURN ? null : task.lastDueAt(),
+            task.tookMillis(),
+            task.version(),
+            task.paused() ? 1 : 0,
+            task.failedAttempts(),
+            failure == null ? null : failure.dueAt(),
+            failure == null ? null : failure.since(),
+            failure == null ? null : failure.at(),
+            failure == null ? null : failure.message().replace('\0', QueryableJson.REPLACEMENT),
+            worker.lives() ? null : worker.endedAt(),
+            task.schedule(),
+            task.plannedAt() == Roster.NEVER ? null : task.plannedAt(),
+            task.edit(),
+            state.equals(exact) ? null : exact
+        };
+    }
+
+    /**
+     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
+     * page of other rosters after each of these.
+     *
+     * @param receiver gets the rosters that each page completes, and returns whether to go on
+     */
+    void load(Set<RosterId> rosters, long now, Predicate<Map<RosterId, Roster>> receiver) {
+        NavigableMap<RosterId, Roster> rest = new TreeMap<>();
+        rosters.forEach(id -> rest.put(id, Roster.stored(WorkerEntry.TYPE, now * POSITIONS_PER_MILLI)));
+        String after = "";
+        while (!rest.isEmpty()) {
+            int size = batchSize();
+            List<Row> page = page(rest.firstKey(), after, size);
+            for (Row row : page) {
+                Roster roster = rest.get(row.roster());
+                if (roster != null && (row.worker().lives() || row.worker().endedAt() >= now - ENDS_MILLIS)) {
+                    roster.restore(row.worker());
+                }
+            }
+            Row last = page.size() < size ? null : page.get(size - 1);
+            after = last != null && rest.containsKey(last.roster())
+                    ? last.worker().name()
+                    : "";
+            Map<RosterId, Roster> complete = last == null ? rest : rest.headMap(last.roster());
+            if (!receiver.test(Map.copyOf(complete))) {
+                return;
+            }
+            complete.clear();
+        }
+    }
+
+    /** Reads the rows after a name. */
+    private List<Row> page(RosterId first, String after, int size) {
+        List<Row> unqueryable = new ArrayList<>();
+        RowMapper<Row> reader = (result, index) -> {
+            Row row = new Row(new RosterId(result.getString("kind"), result.getInt("roster")), read(result));
+            measure(row.worker());
+            String state = result.getString("state");
+            if (!QueryableJson.of(state).equals(state)) {
+                unqueryable.add(row);
+            }
+            return row;
+        };
+        List<Row> page = query(jdbc -> jdbc.query(PAGE + size, reader, first.kind(), first.key(), after));
+        if (!unqueryable.isEmpty()) {
+            makeQueryable(unqueryable);
+        }
+        return page;
+    }
+
+    /** Rewrites states that {@code jsonb} refuses, which an earlier version has saved, unless they have changed meanwhile. */
+    private void makeQueryable(List<Row> rows) {
+        List<Object[]> updates = rows.stream()
+                .sorted(Comparator.comparing(Row::roster)
+                        .thenComparing(row -> row.worker().name())) // as in a save
+                .map(row -> {
+                    String exact = new String(((WorkerEntry) row.worker().state()).state(), StandardCharsets.UTF_8);
+                    RosterId roster = row.roster();
+                    return new Object[] {
+                        QueryableJson.of(exact),
+                        roster.kind(),
+                        roster.key(),
+                        row.worker().name(),
+                        exact
+                    };
+                })
+                .toList();
+        write(jdbc -> jdbc.batchUpdate(
+                "UPDATE dispatch_workers SET exact_state = state, state = ? WHERE kind = ? AND roster = ? AND name = ? AND state = ?",
+                updates));
+    }
+
+    private static WorkerSnapshot read(ResultSet row) throws SQLException {
+        String message = row.getString("failure");
+        WorkerEntry.Failure failure = message == null
+                ? null
+                : new WorkerEntry.Failure(
+                        row.getInt("failures"),
+                        row.getLong("failed_turn_at"),
+                        row.getLong("failing_since"),
+                        row.getLong("failed_at"),
+                        message);
+        long endedAt = row.getLong("ended_at");
+        return new WorkerSnapshot(
+                row.getString("name"),
+                new WorkerEntry(
+                        state(row),
+                        row.getLong("version"),
+                        time(row, "last_turn_at", WorkerEntry.NO_TURN),
+                        row.getInt("took_millis"),
+                        0,
+                        row.getInt("paused") != 0,
+                        0,
+                        failure,
+                        null,
+                        row.getLong("schedule"),
+                        time(row, "planned_at", Roster.NEVER),
+                        row.getInt("edit")),
+                row.getLong("enlisted_at"),
+                row.getInt("turn"),
+                time(row, "next_turn_at", Roster.NEVER),
+                endedAt,
+                endedAt == 0 ? null : Tombstone.Cause.TERMINATED);
+    }
+
+    /** The original counts only while it corresponds to {@code state}, which a person or an earlier version may have changed. */
+    private static byte[] state(ResultSet row) throws SQLException {
+        String state = row.getString("state");
+        String exact = row.getString("exact_state");
+        return (exact != null && QueryableJson.of(exact).equals(state) ? exact : state)
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static long time(ResultSet row, String column, long none) throws SQLException {
+        long time = row.getLong(column);
+        return row.wasNull() ? none : time;
+    }
+
+    /** Ends the workers that live in the store, but not in the cluster. */
+    void endMissing(RosterId roster, Set<String> living, long endedAt) {
+        String where = " WHERE kind = ? AND roster = ? AND ended_at IS NULL AND enlisted_at < ?";
+        List<Object[]> ended = query(jdbc -> jdbc.queryForList(
+                        "SELECT name FROM dispatch_workers" + where,
+                        String.class,
+                        roster.kind(),
+                        roster.key(),
+                        endedAt))
+                .stream()
+                .filter(name -> !living.contains(name))
+                .sorted() // as in a save
+                .map(name -> new Object[] {endedAt, roster.kind(), roster.key(), endedAt, name})
+                .toList();
+        write(jdbc -> jdbc.batchUpdate("UPDATE dispatch_workers SET ended_at = ?" + where + " AND name = ?", ended));
+    }
+
+    /**
+     * Deletes rows of workers that ended more than an hour ago, and returns whether more may be left.
+     *
+     * @param rosters have the same keys in each kind
+     */
+    boolean deleteEnded(Set<RosterId> rosters, long now) {
+        if (rosters.isEmpty()) {
+            return false;
+        }
+        String delete = """
+                DELETE FROM dispatch_workers WHERE (kind, roster, name) IN (SELECT kind, roster, name FROM dispatch_workers \
+                WHERE kind IN (:kinds) AND roster IN (:keys) AND ended_at < :time LIMIT %d %s)""".formatted(MAX_DELETED, dialect.skipLocked);
+        int deleted = write(jdbc -> JdbcClient.create(jdbc)
+                .sql(delete)
+                .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
+                .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
+                .param("time", now - ENDS_MILLIS)
+                .update());
+        return deleted == MAX_DELETED;
+    }
+}

@@ -1,0 +1,101 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.LocatedWorker;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.registry.RegistryUnavailableException;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
+final class ClusterRosters implements RosterAccess {
+    private record Connection(RosterClient client, HeapBudget heap, BooleanSupplier isSuspended) {}
+
+    /** Each change holds the read lock. */
+    private final ReadWriteLock changes = new ReentrantReadWriteLock();
+
+    private volatile @Nullable Connection connection;
+    private volatile @Nullable String refusal;
+
+    /** {@code isSuspended} says whether the others may have removed this instance, after a freeze. */
+    void open(RosterClient client, HeapBudget heap, BooleanSupplier isSuspended) {
+        connection = new Connection(client, heap, isSuspended);
+    }
+
+    /** Refuses all further calls, with this message. */
+    void refuse(String message) {
+        refusal = message;
+    }
+
+    /** After {@link #refuse}, waits until each change that is under way has been acknowledged or has failed. */
+    void close() {
+        changes.writeLock().lock();
+        try {
+            connection = null;
+        } finally {
+            changes.writeLock().unlock();
+        }
+    }
+
+    private Connection connection() {
+        Connection opened = connection;
+        String message = refusal;
+        if (message != null) {
+            throw new RegistryUnavailableException(message, null);
+        }
+        if (opened == null) {
+            throw new IllegalStateException(
+                    "Workers can be used once the application has started, such as in an ApplicationRunner");
+        }
+        return opened;
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return connection().client().rosters().all();
+    }
+
+    @Override
+    public int key(String name) {
+        return connection().client().rosters().key(name);
+    }
+
+    @Override
+    public void reserve(long bytes) {
+        connection().heap().reserve(bytes);
+    }
+
+    @Override
+    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+        changes.readLock().lock();
+        try {
+            Connection opened = connection();
+            if (opened.isSuspended().getAsBoolean()) {
+                // The merge would undo the change, or all that the others have done meanwhile
+                throw new RegistryUnavailableException(
+                        "This instance was frozen; changes are refused until it has rejoined the others", null);
+            }
+            return opened.client().execute(commands);
+        } finally {
+            changes.readLock().unlock();
+        }
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        return connection().client().query(keys, query);
+    }
+
+    @Override
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return connection().client().rosters().locate(worker);
+    }
+}

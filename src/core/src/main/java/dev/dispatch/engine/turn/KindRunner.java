@@ -1,0 +1,181 @@
+package dev.dispatch.engine.turn;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.FreezeDetector;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.WorkerPage;
+import dev.dispatch.engine.registry.WorkerPager;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/** Runs the workers of one kind at this instance, from its start to its stop. Thread-safe. */
+public final class KindRunner<S> {
+    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
+    private static final int IDLE_SECONDS = 30;
+    private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
+
+    private record Started(RosterClient client, WorkerPager pager, TurnLoop<?> loop) {}
+
+    private final WorkerKind<S> kind;
+    private final InstantSource clock;
+    private final ClusterRosters rosters = new ClusterRosters();
+    private volatile @Nullable Started started;
+
+    /** Starts nothing yet. */
+    public KindRunner(WorkerKind<S> kind, InstantSource clock) {
+        this.kind = kind;
+        this.clock = clock;
+    }
+
+    public WorkerKind<S> kind() {
+        return kind;
+    }
+
+    /** What the application injects. Its calls fail until {@link #start}. */
+    public Workers<S> workers() {
+        return new KindWorkers<>(kind, rosters, clock);
+    }
+
+    /** For callers that do not read states. */
+    public RosterAccess rosters() {
+        return rosters;
+    }
+
+    public WorkerPage page(WorkerQuery query, int number, int size) {
+        return Objects.requireNonNull(started).pager().page(query, number, size);
+    }
+
+    /**
+     * Accepts calls and looks after the rosters that live here, but takes no turns yet.
+     *
+     * @throws StartRefusedException if the settings of the kind do not fit this instance or the stored states
+     */
+    public void start(
+            HazelcastInstance member,
+            RosterClient client,
+            HeapBudget heap,
+            Optional<WorkerStore> store,
+            TaskFailures failures) {
+        if (kind.settings().awaitStore() && store.isEmpty()) {
+            throw new StartRefusedException(
+                    "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
+                            .formatted(kind.name()));
+        }
+        SpellingCheck.run(kind, client.rosters(), client.centers().processes().size() > 1, store);
+        BooleanSupplier isSuspended = new FreezeDetector(
+                        client.properties().cluster().failureDetection())
+                .watch(member, client.rosters()::askOthers);
+        TurnLoop<S> loop = new TurnLoop<>(
+                kind,
+                client,
+                isSuspended,
+                clock,
+                threads(kind),
+                new KindMetrics(failures.registry(), kind, () -> countOwn(client.rosters())),
+                failures.of("workers-" + kind.name()));
+        started = new Started(client, new WorkerPager(client.rosters(), client, WorkerEntry.TYPE), loop);
+        rosters.open(client, heap, isSuspended);
+        loop.start();
+    }
+
+    private static WorkerEntries.Count countOwn(Rosters rosters) {
+        return rosters
+                .submit(rosters.own(), new WorkerCommand.CountTasks())
+                .toCompletableFuture()
+                .orTimeout(1, TimeUnit.SECONDS)
+                .join()
+                .values()
+                .stream()
+                .reduce(WorkerEntries.Count.NONE, WorkerEntries.Count::plus);
+    }
+
+    private static Executor threads(WorkerKind<?> kind) {
+        String prefix = kind.name() + "-";
+        if (kind.settings().virtualThreads()) {
+            if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
+                throw new StartRefusedException("dispatch.workers.%s.virtual-threads=true: needs Java %d or newer"
+                        .formatted(kind.name(), JAVA_WITH_VIRTUAL_THREADS));
+            }
+            SimpleAsyncTaskExecutor virtual = new SimpleAsyncTaskExecutor(prefix);
+            virtual.setVirtualThreads(true);
+            return virtual;
+        }
+        CustomizableThreadFactory factory = new CustomizableThreadFactory(prefix);
+        factory.setDaemon(true); // a turn that ignores its interrupt must not keep the process
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+    }
+
+    /**
+     * Begins to take turns, and to apply schedules that a deploy has changed.
+     *
+     * @param processes of the instances that have this kind, the youngest last
+     */
+    public void takeTurns(TaskScheduler background, Supplier<List<UUID>> processes) {
+        Started running = Objects.requireNonNull(started);
+        running.loop().takeTurns();
+        RosterClient client = running.client();
+        ScheduleReview<S> review = new ScheduleReview<>(kind, rosters, clock);
+        var unused = background.scheduleWithFixedDelay(
+                () -> review.run(client.keys(), client.centers().process(), processes.get()), REVIEW_INTERVAL);
+    }
+
+    /** Takes no more turns. Results are still delivered. */
+    public void endTurns() {
+        loop().ifPresent(TurnLoop::drain);
+    }
+
+    public void interruptTurns() {
+        loop().ifPresent(TurnLoop::interruptTurns);
+    }
+
+    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters know it. */
+    public boolean haveTurnsEnded() {
+        return loop().map(TurnLoop::isDrained).orElse(true);
+    }
+
+    /** Whether this instance has no rosters, and has delivered the results of all its turns. */
+    public boolean isIdle() {
+        return loop().map(TurnLoop::isIdle).orElse(true);
+    }
+
+    /** Refuses all further calls, with this message. */
+    public void refuse(String message) {
+        rosters.refuse(message);
+    }
+
+    /** After {@link #refuse}, waits for the changes that are under way, and ends the thread of this kind. */
+    public void stop() {
+        rosters.close();
+        loop().ifPresent(TurnLoop::stop);
+    }
+
+    private Optional<TurnLoop<?>> loop() {
+        return Optional.ofNullable(started).map(Started::loop);
+    }
+}

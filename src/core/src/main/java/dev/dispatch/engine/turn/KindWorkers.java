@@ -1,0 +1,324 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.registry.InsufficientMemoryException;
+import dev.dispatch.engine.registry.LocatedWorker;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.UnreadableStateException;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The workers of one kind. */
+public class KindWorkers<S> implements Workers<S> {
+    /** The heap of the workers that are enlisted together, some 20,000 small ones; more would delay due turns. */
+    private static final int CHUNK_BYTES = 5_000_000;
+
+    private static final int LOGGED_UNREADABLE = 10;
+
+    /** An update waits for so much longer than a turn may take. */
+    private static final Duration UPDATE_PATIENCE = Duration.ofSeconds(5);
+
+    private static final long MAX_UPDATE_PAUSE_MILLIS = 200;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final WorkerKind<S> kind;
+    private final RosterAccess rosters;
+    private final InstantSource clock;
+
+    protected KindWorkers(WorkerKind<S> kind, RosterAccess rosters, InstantSource clock) {
+        this.kind = kind;
+        this.rosters = rosters;
+        this.clock = clock;
+    }
+
+    @Override
+    public boolean enlist(String name, S state) {
+        return enlist(Collections.singletonMap(name, state)) > 0;
+    }
+
+    /** Checks all workers before it enlists any. Of a large batch, it keeps only one chunk encoded, and encodes the others twice. */
+    @Override
+    public long enlist(Map<String, S> states) {
+        long now = clock.millis();
+        List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
+        IntFunction<WorkerEntries.Result> encode =
+                place -> newcomer(entries.get(place), now, (double) place / entries.size());
+        List<WorkerEntries.Result> first = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        long bytes = 0;
+        for (int place = 0; place < entries.size(); place++) {
+            WorkerEntries.Result worker = encode.apply(place);
+            names.add(worker.name());
+            bytes += bytes(worker);
+            if (bytes <= CHUNK_BYTES) {
+                first.add(worker);
+            }
+        }
+        reserve(names, bytes);
+
+        long enlisted = 0;
+        List<WorkerEntries.Result> chunk = new ArrayList<>();
+        long chunkBytes = 0;
+        for (int place = 0; place < entries.size(); place++) {
+            WorkerEntries.Result worker = place < first.size() ? first.get(place) : encode.apply(place);
+            chunk.add(worker);
+            chunkBytes += bytes(worker);
+            if (chunkBytes >= CHUNK_BYTES || place == entries.size() - 1) {
+                enlisted += enlist(chunk);
+                chunk.clear();
+                chunkBytes = 0;
+            }
+        }
+        return enlisted;
+    }
+
+    private WorkerEntries.Result newcomer(Map.Entry<String, S> entry, long now, double place) {
+        String given = Objects.requireNonNull(entry.getKey(), "The name of a worker is null");
+        S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + given + " is null");
+        String name = naming(given, () -> new WorkerName(given).value());
+        return naming(
+                name,
+                () -> WorkerEntries.Result.ofNew(
+                        name, kind.write(state), kind.timing(state).afterEnlistment(now, place)));
+    }
+
+    /** Adds the name of the worker to the message of a failed check. */
+    private <T> T naming(String name, Supplier<T> check) {
+        try {
+            return check.get();
+        } catch (IllegalArgumentException e) {
+            String shown =
+                    name.length() > WorkerName.MAX_LENGTH ? name.substring(0, WorkerName.MAX_LENGTH) + "…" : name;
+            throw new IllegalArgumentException(
+                    "'%s' (%s): %s"
+                            .formatted(shown.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?"), kind.name(), e.getMessage()),
+                    e);
+        }
+    }
+
+    private static long bytes(WorkerEntries.Result worker) {
+        return WorkerEntries.bytes(worker.name(), Objects.requireNonNull(worker.state()));
+    }
+
+    /** Names that are taken need no memory: an application may enlist all its workers at each start. */
+    private void reserve(List<String> names, long bytes) {
+        try {
+            rosters.reserve(bytes);
+        } catch (InsufficientMemoryException e) {
+            long free =
+                    names.size() - rosters.count(WorkerSelection.named(names)).workers();
+            rosters.reserve(bytes / names.size() * free);
+        }
+    }
+
+    private int enlist(List<WorkerEntries.Result> workers) {
+        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        workers.stream()
+                .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
+                .forEach((key, tasks) -> commands.put(
+                        key,
+                        new WorkerCommand.EnlistTasks(
+                                UUID.randomUUID(), WorkerEntries.Results.of(tasks), clock.millis())));
+        return rosters.sum(commands);
+    }
+
+    @Override
+    public Optional<Status<S>> find(String name) {
+        return Optional.ofNullable(snapshot(name)).map(rosters::locate).map(this::status);
+    }
+
+    private @Nullable WorkerSnapshot snapshot(String name) {
+        return rosters.lookUp(WorkerName.withSpaces(name)).worker();
+    }
+
+    private Status<S> status(LocatedWorker located) {
+        WorkerSnapshot worker = located.worker();
+        WorkerEntry task = (WorkerEntry) worker.state();
+        return new Status<>(
+                worker.name(),
+                kind.read(worker).state(),
+                located.center(),
+                worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
+                task.paused(),
+                task.failure() == null || !task.isFailing()
+                        ? null
+                        : task.failure().message());
+    }
+
+    @Override
+    public Stream<Status<S>> stream() {
+        AtomicLong unreadable = new AtomicLong();
+        return rosters.keys().stream()
+                .flatMap(rosters::pages)
+                .flatMap(List::stream)
+                .map(rosters::locate)
+                .flatMap(worker -> {
+                    try {
+                        return Stream.of(status(worker));
+                    } catch (UnreadableStateException e) {
+                        logSkipped(e, unreadable.incrementAndGet());
+                        return Stream.empty();
+                    }
+                });
+    }
+
+    private void logSkipped(UnreadableStateException failure, long count) {
+        if (count <= LOGGED_UNREADABLE) {
+            log.warn("A stream skips {}; Workers.put replaces the state", failure.getMessage());
+        } else if (count == LOGGED_UNREADABLE + 1) {
+            log.warn("A stream skips more workers of {} whose states cannot be read; they are not logged", kind.name());
+        }
+    }
+
+    @Override
+    public S update(String name, UnaryOperator<S> change) {
+        AtomicReference<S> after = new AtomicReference<>();
+        betweenTurns(name, worker -> {
+            if (worker == null) {
+                throw new NoSuchElementException("There is no worker '%s' in %s".formatted(name, kind.name()));
+            }
+            Decoded<S> before = kind.read(worker);
+            Deadline deadline = deadline(worker, before::state); // first, as a change may modify a mutable state
+            S state = Objects.requireNonNull(
+                    change.apply(before.state()), "The update returned null instead of the new state");
+            after.set(state);
+            return replace(worker, deadline, state, naming(name, () -> kind.write(state, before)));
+        });
+        return Objects.requireNonNull(after.get());
+    }
+
+    @Override
+    public void put(String name, S state) {
+        Objects.requireNonNull(state, () -> "The state of " + name + " is null");
+        byte[] json = naming(name, () -> kind.write(state));
+        betweenTurns(name, worker -> {
+            if (worker == null) {
+                return enlist(name, state) ? WorkerEntries.Update.MADE : WorkerEntries.Update.OUTDATED;
+            }
+            Deadline deadline = ((WorkerEntry) worker.state()).deadline(worker.nextTurnAt());
+            try {
+                deadline = deadline(worker, () -> kind.read(worker).state());
+            } catch (UnreadableStateException e) {
+                log.debug("Replacing a state whose schedule is unknown", e);
+            }
+            return replace(worker, deadline, state, json);
+        });
+    }
+
+    /** The deadline of a worker. If an earlier version has stored it without its schedule, the state tells that schedule. */
+    private Deadline deadline(WorkerSnapshot worker, Supplier<S> state) {
+        WorkerEntry task = (WorkerEntry) worker.state();
+        Deadline deadline = task.deadline(worker.nextTurnAt());
+        return deadline.schedule() != Deadline.UNKNOWN
+                ? deadline
+                : kind.timing(state.get()).afterDeploy(deadline, task.lastDueAt(), clock.millis(), 0);
+    }
+
+    private WorkerEntries.Update replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+        WorkerEntry task = (WorkerEntry) worker.state();
+        rosters.reserve(Math.max(0, json.length - task.state().length));
+        long now = clock.millis();
+        Deadline next = kind.timing(state).afterUpdate(before, task.lastDueAt(), now);
+        WorkerCommand.UpdateTask update = new WorkerCommand.UpdateTask(
+                UUID.randomUUID(),
+                worker.name(),
+                worker.enlistedAt(),
+                task.revision(),
+                json,
+                (task.isFailing() || task.losses() > 0) && kind.codec().isEqual(state, task.state()),
+                next.at(),
+                next.schedule(),
+                next.plannedAt(),
+                now);
+        return WorkerEntries.Update.values()[rosters.change(named(worker.name()), part -> update)];
+    }
+
+    /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
+    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerEntries.Update> change) {
+        long start = System.nanoTime();
+        for (long pause = 1; ; pause = Math.min(2 * pause, MAX_UPDATE_PAUSE_MILLIS)) {
+            WorkerEntries.Update result = change.apply(snapshot(name));
+            if (result == WorkerEntries.Update.MADE) {
+                return;
+            }
+            if (result == WorkerEntries.Update.BUSY && RunningTurn.isInTurn()) {
+                throw new IllegalStateException(
+                        "%s takes a turn, and cannot be updated from within a turn: the two could wait for each other"
+                                .formatted(name));
+            }
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            if (waited.compareTo(kind.settings().timeout().plus(UPDATE_PATIENCE)) > 0) {
+                throw new RegistryUnavailableException(
+                        "%s was busy for %d s, and is not updated".formatted(name, waited.toSeconds()), null);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+        }
+    }
+
+    @Override
+    public boolean run(String name) {
+        return steer(name, WorkerEntries.Steering.RUN);
+    }
+
+    @Override
+    public boolean pause(String name) {
+        return steer(name, WorkerEntries.Steering.PAUSE);
+    }
+
+    @Override
+    public boolean resume(String name) {
+        return steer(name, WorkerEntries.Steering.RESUME);
+    }
+
+    private boolean steer(String name, WorkerEntries.Steering steering) {
+        return rosters.change(
+                        named(name),
+                        part -> new WorkerCommand.SteerTasks(UUID.randomUUID(), part, steering, clock.millis()))
+                > 0;
+    }
+
+    @Override
+    public boolean terminate(String name) {
+        return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
+    }
+
+    private static WorkerSelection named(String name) {
+        return WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+    }
+}

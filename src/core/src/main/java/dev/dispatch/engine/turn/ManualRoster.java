@@ -1,0 +1,102 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.registry.LocatedWorker;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.worker.Worker;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.springframework.boot.context.properties.bind.Binder;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The single roster of a unit test. Its turns run in the calling thread, and its clock moves only when the test says so. */
+public final class ManualRoster<S> implements RosterAccess {
+    private static final UUID PROCESS = new UUID(0, 0);
+
+    private final WorkerKind<S> kind;
+    private final Roster roster = new Roster(WorkerEntry.TYPE);
+    private volatile long now;
+    private long nextToken = 1;
+
+    public ManualRoster(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
+        WorkerSettings defaults = WorkerSettings.of(new Binder(List.of()), "test");
+        this.kind =
+                new WorkerKind<>("test", () -> worker, new StateCodec<>(mapper, mapper.constructType(state)), defaults);
+        this.now = start.toEpochMilli();
+    }
+
+    public WorkerKind<S> kind() {
+        return kind;
+    }
+
+    public Instant now() {
+        return Instant.ofEpochMilli(now);
+    }
+
+    /** Advances the clock, and runs each due turn at its deadline. */
+    public void pass(Duration time) {
+        long end = now + time.toMillis();
+        for (long next = roster.nextBeatAt(); next <= end; next = roster.nextBeatAt()) {
+            now = Math.max(now().toEpochMilli(), next);
+            List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
+                    .map(worker -> new RunningTurn<>(kind, 0, worker, this::now))
+                    .toList();
+            turns.forEach(RunningTurn::run);
+            exchange(0, turns.stream().map(RunningTurn::result).toList());
+        }
+        now = end;
+    }
+
+    private WorkerEntries.Answer exchange(int limit, List<WorkerEntries.Result> results) {
+        WorkerEntries.Request request = new WorkerEntries.Request(Set.of(PROCESS), false, limit, true, false);
+        WorkerEntries.Answer answer = roster.tasks()
+                .exchange(new WorkerEntries.Exchange(
+                        new Placement(PROCESS, "", now()),
+                        PROCESS,
+                        request,
+                        nextToken,
+                        WorkerEntries.Results.of(results),
+                        new long[0]));
+        nextToken += answer.due().size() + 1;
+        return answer;
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return Set.of(0);
+    }
+
+    @Override
+    public int key(String name) {
+        return 0;
+    }
+
+    @Override
+    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+        Map<Integer, R> answers = new HashMap<>();
+        commands.forEach((key, command) -> answers.put(key, command.run(roster)));
+        return answers;
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        return Map.of(0, query.run(roster));
+    }
+
+    @Override
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return new LocatedWorker(worker, PROCESS, "Test");
+    }
+}

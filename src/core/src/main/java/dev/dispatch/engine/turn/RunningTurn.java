@@ -1,0 +1,267 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerEntries.Outcome;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.schedule.Timing;
+import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Workers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.NestedExceptionUtils;
+
+/** An attempt of a worker's turn. It runs in one thread; others may interrupt it. */
+final class RunningTurn<S> implements Turn {
+    private static final ThreadLocal<@Nullable RunningTurn<?>> CURRENT = new ThreadLocal<>();
+    private static final int MAX_MESSAGE = 1_000;
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final WorkerKind<S> kind;
+    private final int roster;
+    private final WorkerSnapshot worker;
+    private final WorkerEntry task;
+    private final WorkerEntry.Attempt attempt;
+    private final InstantSource clock;
+    private @Nullable Duration delay;
+    private boolean finishes;
+    private @Nullable Thread thread;
+    private @Nullable String interruption;
+    private boolean cancelled;
+    private boolean isStuck;
+    private long nanos;
+
+    /** When the attempt began, in epoch milliseconds; 0 before. */
+    private volatile long beganAt;
+
+    private volatile WorkerEntries.@Nullable Result result;
+
+    private volatile boolean isAbandoned;
+
+    RunningTurn(WorkerKind<S> kind, int roster, WorkerSnapshot worker, InstantSource clock) {
+        this.roster = roster;
+        this.kind = kind;
+        this.worker = worker;
+        this.task = (WorkerEntry) worker.state();
+        this.attempt = Objects.requireNonNull(task.attempt());
+        this.clock = clock;
+    }
+
+    /** Whether this thread is taking a turn. */
+    static boolean isInTurn() {
+        return CURRENT.get() != null;
+    }
+
+    /** How late the attempt began, or is if it has not begun, in milliseconds. */
+    long lateness(long now) {
+        return (hasBegun() ? beganAt : now) - task.dueSince(attempt.dueAt());
+    }
+
+    boolean hasBegun() {
+        return beganAt != 0;
+    }
+
+    /** How long the attempt took. */
+    long nanos() {
+        return nanos;
+    }
+
+    /** Only after the attempt has ended. */
+    WorkerEntries.Result result() {
+        return Objects.requireNonNull(result);
+    }
+
+    /** The key of the worker's roster. */
+    int roster() {
+        return roster;
+    }
+
+    long token() {
+        return attempt.token();
+    }
+
+    boolean isSuspect() {
+        return task.isSuspect();
+    }
+
+    /** Runs the attempt and sets its result, or returns false if it was cancelled. Nothing that a worker throws gets out. */
+    boolean run() {
+        if (!begin()) {
+            return false;
+        }
+        Decoded<S> before = null;
+        try {
+            before = kind.codec().read(task.state());
+            S after = kind.worker().get().turn(before.state(), this);
+            if (finishes) {
+                end(Outcome.FINISHED, null, dueAt(Roster.NEVER), "");
+            } else if (after == null) {
+                throw new IllegalStateException("The turn returned null instead of the new state");
+            } else {
+                byte[] state = kind.write(after, before);
+                long now = clock.millis();
+                Timing timing = kind.timing(after);
+                Deadline next = delay != null ? timing.afterDelay(delay, now) : timing.afterTurn(deadline(), now);
+                end(Outcome.COMPLETED, state, next, "");
+            }
+        } catch (Throwable failure) {
+            log.debug(
+                    "A turn of {} ({}) failed",
+                    worker.name(),
+                    kind.name(),
+                    failure); // KindMetrics warns without a trace
+            boolean isFatal = NestedExceptionUtils.getMostSpecificCause(failure) instanceof OutOfMemoryError;
+            end(isFatal ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt(before)), message(failure));
+        }
+        return true;
+    }
+
+    private Deadline deadline() {
+        return task.deadline(attempt.dueAt());
+    }
+
+    private Deadline dueAt(long time) {
+        return new Deadline(time, task.schedule(), task.plannedAt());
+    }
+
+    private synchronized boolean begin() {
+        if (cancelled) {
+            return false;
+        }
+        CURRENT.set(this);
+        thread = Thread.currentThread();
+        beganAt = clock.millis();
+        nanos = epochNanos();
+        if (interruption != null) {
+            thread.interrupt();
+        }
+        return true;
+    }
+
+    private long epochNanos() {
+        Instant now = clock.instant();
+        return now.getEpochSecond() * 1_000_000_000 + now.getNano();
+    }
+
+    /** Notes that no result will come, as the thread ends with an error. Needs no memory. */
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
+    }
+
+    /** Prevents the attempt, and returns false if it has begun. */
+    synchronized boolean cancel() {
+        cancelled = !hasBegun();
+        return cancelled;
+    }
+
+    /** Interrupts an attempt that takes too long, and logs once if that does not end it. */
+    synchronized void enforceTimeout(long now) {
+        if (thread == null || now - beganAt <= kind.settings().timeout().toMillis() || isStuck) {
+            return;
+        }
+        if (interruption == null) {
+            interrupt("Interrupted after %d s, the limit of dispatch.workers.%s.timeout"
+                    .formatted((now - beganAt) / 1_000, kind.name()));
+        } else {
+            isStuck = true;
+            log.warn(
+                    "A turn of {} ({}) is stuck: the thread {} ignores its interrupt. The worker waits until that thread or this instance ends",
+                    name(),
+                    kind.name(),
+                    thread.getName());
+        }
+    }
+
+    private synchronized void end(Outcome outcome, byte @Nullable [] state, Deadline next, String failure) {
+        thread = null;
+        var unused = Thread.interrupted(); // meant for this turn, not for the next one in this thread
+        CURRENT.remove();
+        nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
+        int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
+        result = new WorkerEntries.Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
+    }
+
+    /** After a pause, or with the next turn of the schedule if that comes first. */
+    private long retryAt(@Nullable Decoded<S> before) {
+        long now = clock.millis();
+        long retry = now + kind.settings().retryMillis(task.failedAttempts() + 1);
+        try {
+            return before == null
+                    ? retry
+                    : Math.min(retry, kind.timing(before.state()).latestRetry(deadline(), now));
+        } catch (RuntimeException | Error e) {
+            log.debug("The schedule of {} ({}) failed, too", name(), kind.name(), e);
+            return retry;
+        }
+    }
+
+    private synchronized String message(Throwable failure) {
+        String text = interruption != null
+                ? interruption
+                : failure.getMessage() == null
+                        ? failure.getClass().getName()
+                        : failure.getClass().getSimpleName() + ": " + failure.getMessage();
+        String line =
+                text.strip().replaceAll("\\s*\\R\\s*", "; ").replaceAll("\\p{Cc}", " "); // PostgreSQL refuses U+0000
+        return line.length() <= MAX_MESSAGE ? line : line.substring(0, MAX_MESSAGE) + "…";
+    }
+
+    /** Interrupts the attempt once, now or when it begins. */
+    synchronized void interrupt(String reason) {
+        if (interruption == null) {
+            interruption = reason;
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    @Override
+    public String name() {
+        return worker.name();
+    }
+
+    @Override
+    public String id() {
+        String turn = "%s/%s/%d/%d".formatted(kind.name(), worker.name(), worker.enlistedAt(), worker.turns());
+        String edit = task.edit() == 0 ? "" : "#" + task.edit();
+        return UUID.nameUUIDFromBytes((turn + edit).getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    @Override
+    public Instant dueAt() {
+        return Instant.ofEpochMilli(task.turnDueAt(attempt.dueAt()));
+    }
+
+    @Override
+    public Duration failingFor() {
+        return task.failure() == null || !task.isFailing()
+                ? Duration.ZERO
+                : Duration.ofMillis(Math.max(1, clock.millis() - task.failure().since()));
+    }
+
+    @Override
+    public void next(Duration after) {
+        delay = Objects.requireNonNull(after);
+    }
+
+    @Override
+    public void finish() {
+        finishes = true;
+    }
+}

@@ -1,0 +1,136 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.schedule.Timing;
+import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.UnreadableStateException;
+import dev.dispatch.worker.Workers;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies schedules that a deploy has changed to the waiting workers of one kind. The youngest instance has the version that is being
+ * deployed, so only that one reviews. It starts again when another instance leaves, which may have set deadlines by an older version. Not
+ * thread-safe.
+ */
+final class ScheduleReview<S> {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final WorkerKind<S> kind;
+    private final RosterAccess rosters;
+    private final InstantSource clock;
+    private final Set<Integer> reviewed = new HashSet<>();
+    private List<UUID> processes = List.of();
+
+    /** What one run has found. */
+    private static final class Findings {
+        int moved;
+        int kept;
+        int failed;
+        String firstFailure = "";
+    }
+
+    ScheduleReview(WorkerKind<S> kind, RosterAccess rosters, InstantSource clock) {
+        this.kind = kind;
+        this.rosters = rosters;
+        this.clock = clock;
+    }
+
+    /**
+     * Reviews the rosters that need it. Expected every few seconds.
+     *
+     * @param present the processes of the instances with this kind, the youngest last
+     */
+    void run(Set<Integer> keys, UUID self, List<UUID> present) {
+        boolean hasLeft = !present.containsAll(processes);
+        processes = present;
+        // After a loss, the turns of the failover come first
+        if (hasLeft || present.isEmpty() || !present.get(present.size() - 1).equals(self)) {
+            reviewed.clear();
+            return;
+        }
+        Findings findings = new Findings();
+        try {
+            for (int key : keys) {
+                if (!reviewed.contains(key)
+                        && rosters.pages(key)
+                                        .filter(page -> !review(key, page, findings))
+                                        .count()
+                                == 0) {
+                    reviewed.add(key);
+                }
+            }
+        } catch (RegistryUnavailableException e) {
+            log.debug("Could not review the schedules of {}; retrying", kind.name(), e);
+        }
+        report(findings);
+    }
+
+    /** Returns false if a worker has changed meanwhile, and needs another review. */
+    private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
+        long now = clock.millis();
+        List<WorkerEntries.Result> changes = new ArrayList<>();
+        for (WorkerSnapshot worker : page) {
+            WorkerEntry task = (WorkerEntry) worker.state();
+            if (task.attempt() != null || task.isFailing() || worker.nextTurnAt() <= now) {
+                continue; // the end of its turn asks for the schedule
+            }
+            try {
+                Deadline before = task.deadline(worker.nextTurnAt());
+                Timing timing = kind.timing(kind.read(worker).state());
+                Deadline next = timing.afterDeploy(before, task.lastDueAt(), now, place(worker.name()));
+                if (!next.equals(before)) {
+                    changes.add(WorkerEntries.Result.ofDeadline(worker.name(), task.revision(), next));
+                }
+                findings.moved += next.at() == before.at() ? 0 : 1;
+                findings.kept += timing.hasGiven(next) ? 0 : 1;
+            } catch (RuntimeException e) {
+                log.debug("Could not review the schedule of {} ({})", worker.name(), kind.name(), e);
+                if (findings.failed++ == 0) {
+                    findings.firstFailure = e instanceof UnreadableStateException
+                            ? String.valueOf(e.getMessage())
+                            : worker.name() + ": " + e;
+                }
+            }
+        }
+        return changes.isEmpty()
+                || rosters.execute(Map.of(key, new WorkerCommand.RescheduleTasks(WorkerEntries.Results.of(changes))))
+                        .containsValue(changes.size());
+    }
+
+    /** From 0 to 1, and spread evenly also for similar names. */
+    private static double place(String name) {
+        return ((name.hashCode() * 0x9E3779B97F4A7C15L) >>> Integer.SIZE) / 0x1p32;
+    }
+
+    private void report(Findings findings) {
+        if (findings.moved > 0) {
+            log.info("The schedule of {} has changed; workers with a new deadline: {}", kind.name(), findings.moved);
+        }
+        if (findings.kept > 0) {
+            log.info(
+                    "Schedule.at now gives another time for {} workers of {}; each keeps its deadline until it is updated",
+                    findings.kept,
+                    kind.name());
+        }
+        if (findings.failed > 0) {
+            log.warn(
+                    "Cannot get the state or the schedule of {} workers of {}, which keep their deadlines. First failure: {}",
+                    findings.failed,
+                    kind.name(),
+                    findings.firstFailure);
+        }
+    }
+}

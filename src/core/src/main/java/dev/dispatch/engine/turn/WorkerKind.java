@@ -1,0 +1,65 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.schedule.Timing;
+import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.UnreadableStateException;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * One kind of workers, as this instance knows it.
+ *
+ * @param worker the bean, which may need {@link Workers} itself
+ */
+public record WorkerKind<S>(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
+    private static final VarHandle TIMING = timingOfSchedule();
+
+    private static VarHandle timingOfSchedule() {
+        try {
+            return MethodHandles.privateLookupIn(Schedule.class, MethodHandles.lookup())
+                    .findVarHandle(Schedule.class, "timing", Timing.class);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Schedule has no timing", e);
+        }
+    }
+
+    Timing timing(S state) {
+        Schedule schedule = Objects.requireNonNull(worker.get().schedule(state), "The schedule is null");
+        return (Timing) TIMING.get(schedule);
+    }
+
+    /** Throws an {@link UnreadableStateException} if the state does not fit its type. */
+    Decoded<S> read(WorkerSnapshot worker) {
+        try {
+            return codec.read(((WorkerEntry) worker.state()).state());
+        } catch (IllegalStateException e) {
+            throw new UnreadableStateException(name, worker.name(), e);
+        }
+    }
+
+    /** Writes a state, unless it is too large. */
+    byte[] write(S state, Decoded<S> before) {
+        return checked(codec.write(state, before));
+    }
+
+    byte[] write(S state) {
+        return checked(codec.write(state));
+    }
+
+    private byte[] checked(byte[] json) {
+        if (json.length > settings.maxState().toBytes()) {
+            throw new IllegalArgumentException(
+                    "A state of %,d bytes is too large; dispatch.workers.%s.max-state allows %,d"
+                            .formatted(json.length, name, settings.maxState().toBytes()));
+        }
+        return json;
+    }
+}

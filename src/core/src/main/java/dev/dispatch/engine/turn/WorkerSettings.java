@@ -1,0 +1,113 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.settings.InvalidSettingsException;
+import dev.dispatch.engine.settings.SettingNames;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.convert.DurationUnit;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The settings of a kind, {@code dispatch.workers.<kind>.*}. They can differ between instances. Durations are capped at 100 years.
+ *
+ * @param limit how many turns run at once at an instance
+ * @param timeout after which a turn is interrupted, and counts as failed
+ * @param retryAfter the pause after the first failed attempt; each further one is twice as long
+ * @param maxRetryAfter the longest pause
+ * @param maxState the largest state
+ * @param virtualThreads whether turns run on virtual threads, for kinds that only wait; needs Java 21
+ * @param awaitStore whether a turn begins only when the store has the state before it
+ */
+public record WorkerSettings(
+        @DefaultValue("256") int limit,
+
+        @DefaultValue("1m") @DurationUnit(ChronoUnit.SECONDS)
+        Duration timeout,
+
+        @DefaultValue("1s") @DurationUnit(ChronoUnit.SECONDS)
+        Duration retryAfter,
+
+        @DefaultValue("1h") @DurationUnit(ChronoUnit.SECONDS)
+        Duration maxRetryAfter,
+
+        @DefaultValue("64KB") DataSize maxState,
+        @DefaultValue("false") boolean virtualThreads,
+        @DefaultValue("false") boolean awaitStore) {
+    /** As good as never, and far from an overflow when it is added to a time, even in nanoseconds. */
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    /** As good as no limit, and far from an overflow when waiting turns are added. */
+    private static final int MOST_TURNS = 1_000_000_000;
+
+    public WorkerSettings {
+        limit = Math.min(limit, MOST_TURNS);
+        timeout = capped(timeout);
+        retryAfter = capped(retryAfter);
+        maxRetryAfter = capped(maxRetryAfter);
+    }
+
+    private static Duration capped(Duration duration) {
+        return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
+    }
+
+    /** Reads the settings of a kind, and refuses the start if one is unknown or invalid. */
+    public static WorkerSettings of(Binder settings, String kind) {
+        String prefix = SettingNames.ofKind(kind).toString();
+        WorkerSettings bound = bind(settings, prefix);
+        BiConsumer<String, String> refuse = (name, rule) -> {
+            String property = prefix + "." + name;
+            throw new InvalidSettingsException(
+                    property, settings.bind(property, String.class).get(), rule);
+        };
+        if (bound.limit < 1) {
+            refuse.accept("limit", "must be positive");
+        }
+        if (bound.maxState.toBytes() < 1) {
+            refuse.accept("max-state", "must be positive");
+        }
+        Map.of("timeout", bound.timeout, "retry-after", bound.retryAfter, "max-retry-after", bound.maxRetryAfter)
+                .forEach((name, value) -> {
+                    if (value.compareTo(Duration.ofMillis(1)) < 0) {
+                        refuse.accept(name, "must be at least 1ms");
+                    }
+                });
+        return bound;
+    }
+
+    private static WorkerSettings bind(Binder settings, String prefix) {
+        try {
+            return settings.bindOrCreate(
+                    prefix,
+                    Bindable.of(WorkerSettings.class),
+                    new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
+        } catch (BindException e) {
+            if (e.getCause() instanceof UnboundConfigurationPropertiesException unknown) {
+                throw new InvalidSettingsException(
+                        unknown.getUnboundProperties()
+                                .iterator()
+                                .next()
+                                .getName()
+                                .toString(),
+                        null,
+                        "is unknown; a kind has " + String.join(", ", SettingNames.of(WorkerSettings.class)));
+            }
+            throw InvalidSettingsException.of(e);
+        }
+    }
+
+    /** The pause after so many failed attempts. */
+    public long retryMillis(int failedAttempts) {
+        double pause = (double) retryAfter.toMillis() * Math.pow(2, failedAttempts - 1.0);
+        return (long) Math.min(pause, (double) maxRetryAfter.toMillis());
+    }
+}

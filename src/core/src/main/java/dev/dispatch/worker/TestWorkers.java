@@ -1,0 +1,48 @@
+package dev.dispatch.worker;
+
+import dev.dispatch.engine.turn.KindWorkers;
+import dev.dispatch.engine.turn.ManualRoster;
+import java.time.Duration;
+import java.time.Instant;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Runs workers in a unit test, without network and threads. Time stands still until the test lets it pass:
+ *
+ * <pre>{@code
+ * TestWorkers<Trial> trials = new TestWorkers<>(new TrialWorker(mails), Trial.class, Instant.parse("2027-01-01T00:00:00Z"));
+ * trials.enlist("Ada", new Trial("ada@example.org"));
+ * trials.pass(Duration.ofDays(30));
+ * }</pre>
+ *
+ * <p>Workers should read the time from {@link Turn#dueAt}. A turn that fails is retried as in production; {@link Status#lastFailure} says
+ * why.
+ */
+public final class TestWorkers<S> extends KindWorkers<S> {
+    private final ManualRoster<S> roster;
+
+    /** With Jackson's default mapper, and the modules on the class path. */
+    public TestWorkers(Worker<S> worker, Class<S> state, Instant start) {
+        this(worker, state, start, JsonMapper.builder().findAndAddModules().build());
+    }
+
+    /** With the mapper of the application, for states that need its settings or serializers. */
+    public TestWorkers(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
+        this(new ManualRoster<>(worker, state, start, mapper));
+    }
+
+    private TestWorkers(ManualRoster<S> roster) {
+        super(roster.kind(), roster, roster::now);
+        this.roster = roster;
+    }
+
+    /** The present time of the test. */
+    public Instant now() {
+        return roster.now();
+    }
+
+    /** Advances the clock, and runs each due turn at its deadline. */
+    public void pass(Duration time) {
+        roster.pass(time);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.boot.DeviceApplication.Device;
+import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.worker.Workers;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.MediaType;
+import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.web.context.WebApplicationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Scripts and alerts that were written against a released version keep working: its routes, fields and metrics of workers remain. */
+@Tag("cluster")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ReleasedWorkersApiTests {
+    private static final Path RELEASED = Path.of("src/core/src/test/resources/released/35a3e0a");
+
+    private final ConfigurableApplicationContext application;
+    private final MockMvcTester mvc;
+
+    ReleasedWorkersApiTests(@TempDir Path folder) {
+        application = DeviceApplication.start(
+                "--dispatch.store.type=sqlite",
+                "--dispatch.store.file=" + folder.resolve("workers.db"),
+                "--dispatch.workers.devices.retry-after=1h",
+                "--dispatch.workers.reports.timeout=1h");
+        mvc = MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) application)
+                .build());
+    }
+
+    @AfterAll
+    void stop() {
+        application.getBean(DeviceApplication.class).printed.complete(true);
+        application.close();
+    }
+
+    /** Each paragraph of the file is a request, followed by what its answer must have. */
+    @Test
+    void releasedRoutesAndFieldsRemain() throws IOException {
+        Workers<Device> devices = DeviceApplication.workers(application, "devices");
+        devices.enlist("Healthy", new Device("10.0.0.1", 0));
+        devices.enlist("Failing", new Device("10.9.0.1", 0));
+        DeviceApplication.workers(application, "reports").enlist("Running", new Report(0));
+        await().untilAsserted(() -> {
+            assertThat(answer("GET /dispatch/api/workers/devices/Healthy")).contains(".lastOutcome: object");
+            assertThat(answer("GET /dispatch/api/workers/devices/Failing")).contains(".lastFailure: object");
+            assertThat(answer("GET /dispatch/api/workers/reports/Running")).contains(".runningSince: string");
+        });
+
+        for (String paragraph : Files.readString(RELEASED.resolve("api.txt")).split("\n\n", -1)) {
+            List<String> lines = paragraph.lines().map(String::strip).toList();
+            assertThat(answer(lines.get(0))).as(lines.get(0)).containsAll(lines.subList(1, lines.size()));
+        }
+    }
+
+    /** The file has the types, and each series without its value. */
+    @Test
+    void releasedMetricsRemain() throws IOException {
+        Stream<String> metrics = application
+                .getBean(PrometheusMeterRegistry.class)
+                .scrape()
+                .lines()
+                .map(line -> line.startsWith("#") ? line : line.substring(0, line.lastIndexOf(' ')));
+
+        assertThat(metrics).containsAll(Files.readAllLines(RELEASED.resolve("metrics.txt")));
+    }
+
+    /** Sends a method, an address and optionally JSON. Returns the status, the media type, and each field with its type. */
+    private List<String> answer(String request) {
+        String self =
+                application.getBean(WorkerEngine.class).centers().self().id().toString();
+        String[] parts = request.replace("{self}", self).split(" ", 3);
+        var call = mvc.method(HttpMethod.valueOf(parts[0])).uri(URI.create(parts[1]));
+        if (parts.length == 3) {
+            call.contentType(MediaType.APPLICATION_JSON).content(parts[2]);
+        }
+        MockHttpServletResponse response = call.exchange().getResponse();
+        String head = response.getStatus() + " " + Objects.toString(response.getContentType(), "without a body");
+        JsonNode body = JsonMapper.shared().readTree(response.getContentAsByteArray());
+        return Stream.concat(Stream.of(head), fields("", body)).distinct().toList();
+    }
+
+    private static Stream<String> fields(String place, JsonNode node) {
+        Stream<String> children = node.isArray()
+                ? node.valueStream().flatMap(element -> fields(place + "[]", element))
+                : node.propertyStream().flatMap(field -> fields(place + "." + field.getKey(), field.getValue()));
+        String type = node.isIntegralNumber() ? "integer" : node.getNodeType().name();
+        return place.isEmpty()
+                ? children
+                : Stream.concat(Stream.of(place + ": " + type.toLowerCase(Locale.ROOT)), children);
+    }
+}

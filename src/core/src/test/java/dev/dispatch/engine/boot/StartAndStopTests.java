@@ -1,0 +1,261 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.OutOfMemoryHandlerHelper;
+import com.hazelcast.test.Accessors;
+import dev.dispatch.engine.boot.DeviceApplication.Device;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.test.util.ReflectionTestUtils;
+
+/** What an instance does with workers while it starts and stops. */
+@Tag("cluster")
+class StartAndStopTests {
+    private static final String OFTEN = "--cron=* * * * * *";
+
+    /** The instance of each turn. */
+    private static final Queue<String> TURNS = new ConcurrentLinkedQueue<>();
+
+    @ImportAutoConfiguration({
+        WorkersAutoConfiguration.class,
+        ApplicationAvailabilityAutoConfiguration.class,
+        JacksonAutoConfiguration.class
+    })
+    static class Application {
+        @Bean
+        Worker<String> jobs(Environment settings) {
+            Schedule schedule = Schedule.cron(settings.getProperty("cron", "0 0 0 29 2 *"), ZoneOffset.UTC);
+            String instance = settings.getProperty("instance", "");
+            return new Worker<>() {
+                @Override
+                public String turn(String state, Turn turn) {
+                    TURNS.add(instance);
+                    return state;
+                }
+
+                @Override
+                public Schedule schedule(String state) {
+                    return schedule;
+                }
+            };
+        }
+
+        @Bean
+        Worker<Device> devices() {
+            return (device, turn) -> device;
+        }
+    }
+
+    private final int port = FreePorts.first();
+    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+
+    private ConfigurableApplicationContext start(String... settings) {
+        return start(instance -> {}, settings);
+    }
+
+    private ConfigurableApplicationContext start(Consumer<ConfigurableApplicationContext> runner, String... settings) {
+        ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .initializers(context -> ((GenericApplicationContext) context)
+                        .registerBean(ApplicationRunner.class, () -> arguments -> runner.accept(context)))
+                .properties(
+                        "spring.config.name=none",
+                        "dispatch.cluster.name=jobs-" + port,
+                        "dispatch.cluster.port=" + port,
+                        "dispatch.cluster.members=127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 1))
+                .run(settings);
+        instances.add(instance);
+        return instance;
+    }
+
+    private static Workers<String> jobs(ConfigurableApplicationContext instance) {
+        return DeviceApplication.workers(instance, "jobs");
+    }
+
+    private static Map<String, String> many(int count, String state) {
+        return IntStream.range(0, count).boxed().collect(Collectors.toMap(number -> "Job " + number, number -> state));
+    }
+
+    @AfterEach
+    void stop() {
+        instances.forEach(ConfigurableApplicationContext::close);
+        TURNS.clear();
+    }
+
+    @Test
+    void instanceWhoseStartFailsTakesNoTurnsAndDelaysNone() {
+        Workers<String> jobs = jobs(start(OFTEN, "--instance=healthy"));
+        jobs.enlist(many(100, ""));
+        start(OFTEN, "--instance=healthy");
+
+        assertThatThrownBy(() -> start(
+                        instance -> {
+                            assertThat(jobs(instance).enlist("New", "")).isTrue();
+                            int before = TURNS.size();
+                            await().until(() -> TURNS.size() > before + 400);
+                            assertThat(jobs.stream().map(Status::center)).containsOnly("Gotham", "Metropolis");
+                            throw new IllegalStateException("The runner fails");
+                        },
+                        OFTEN,
+                        "--instance=broken"))
+                .hasMessage("The runner fails");
+        assertThat(TURNS).containsOnly("healthy");
+
+        start(OFTEN, "--instance=mended");
+        await().until(() -> TURNS.contains("mended"));
+    }
+
+    @Test
+    void startingInstanceThatIsNeededAsABackupHoldsWorkersAndTakesTheirTurnsWhenItIsReady() {
+        ConfigurableApplicationContext old = start(OFTEN, "--instance=old");
+        jobs(old).enlist(many(100, ""));
+
+        start(
+                instance -> {
+                    await().until(() ->
+                            jobs(old).stream().anyMatch(job -> job.center().equals("Metropolis"))
+                                    && member(old).getPartitionService().isClusterSafe());
+                    member(old).getLifecycleService().terminate();
+                    assertThat(jobs(instance).stream()).hasSize(100);
+                    await().during(Duration.ofSeconds(2)).until(() -> !TURNS.contains("new"));
+                },
+                OFTEN,
+                "--instance=new");
+
+        await().until(() -> TURNS.contains("new"));
+    }
+
+    @Test
+    void startingInstanceTakesTheWorkersOfTheLastOtherOne() {
+        ConfigurableApplicationContext old = start("--dispatch.cluster.backups=0");
+        jobs(old).enlist(many(100, ""));
+
+        start(
+                instance -> {
+                    await().until(() -> old.getBean(WorkerEngine.class).centers().all().stream()
+                            .anyMatch(center -> center.state() == Instance.State.JOINING));
+                    old.close();
+                    assertThat(jobs(instance).stream()).hasSize(100);
+                },
+                "--dispatch.cluster.backups=0");
+    }
+
+    private static HazelcastInstance member(ConfigurableApplicationContext instance) {
+        Object center = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "center");
+        return ((ApplicationContext) Objects.requireNonNull(center)).getBean(HazelcastInstance.class);
+    }
+
+    @Test
+    void everyAcknowledgedWorkerIsStoredAndFollowsTheScheduleOfTheNextVersion(@TempDir Path folder) {
+        Path file = folder.resolve("workers.db");
+        String[] store = {"--dispatch.store.type=sqlite", "--dispatch.store.file=" + file, "--instance=old"};
+        Set<String> acknowledged = ConcurrentHashMap.newKeySet();
+        List<CompletableFuture<Void>> callers = new ArrayList<>();
+        for (Workers<String> jobs : List.of(jobs(start(store)), jobs(start(store)))) {
+            String caller = callers.size() + " ";
+            callers.add(inThread(() -> IntStream.range(0, 1_000_000)
+                    .mapToObj(number -> caller + number)
+                    .filter(name -> jobs.enlist(name, ""))
+                    .forEach(acknowledged::add)));
+        }
+        await().until(() -> acknowledged.contains("0 100") && acknowledged.contains("1 100"));
+
+        instances.stream().map(instance -> inThread(instance::close)).toList().forEach(CompletableFuture::join);
+
+        assertThat(new JdbcTemplate(new DriverManagerDataSource("jdbc:sqlite:" + file))
+                        .queryForList("SELECT name FROM dispatch_workers", String.class).stream()
+                                .filter(acknowledged::contains)
+                                .count())
+                .isEqualTo(acknowledged.size());
+        assertThat(callers)
+                .allSatisfy(caller -> assertThatThrownBy(caller::join)
+                        .cause()
+                        .isInstanceOf(RegistryUnavailableException.class)
+                        .hasMessage("This instance is stopping, and accepts no more calls"));
+
+        start(store[0], store[1], OFTEN, "--instance=new");
+        await().until(() -> TURNS.contains("new"));
+    }
+
+    @Test
+    void anotherNamingStrategyIsRefusedByTheClusterAndByTheStore(@TempDir Path folder) {
+        String[] store = {"--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("workers.db")};
+        Runnable refused = () -> assertThatThrownBy(
+                        () -> start(store[0], store[1], "--spring.jackson.property-naming-strategy=SNAKE_CASE"))
+                .hasRootCauseInstanceOf(StartRefusedException.class)
+                .rootCause()
+                .hasMessageContainingAll("devices", "pollCount", "poll_count", "@JsonNaming");
+        ConfigurableApplicationContext old = start(store);
+        DeviceApplication.<Device>workers(old, "devices").enlist("Printer", new Device("10.0.0.1", 7));
+
+        refused.run();
+        old.close();
+        refused.run();
+
+        assertThat(DeviceApplication.<Device>workers(start(store), "devices").stream())
+                .extracting(Status::state)
+                .containsExactly(new Device("10.0.0.1", 7));
+    }
+
+    private static CompletableFuture<Void> inThread(Runnable action) {
+        return CompletableFuture.runAsync(action, task -> new Thread(task).start());
+    }
+
+    @Test
+    void instanceWhoseMemberHasRunOutOfMemorySaysThatItIsDown() {
+        ConfigurableApplicationContext instance = start();
+        Workers<String> jobs = jobs(instance);
+        OutOfMemoryHandlerHelper.tryShutdown(Accessors.getHazelcastInstanceImpl(member(instance)));
+        await().until(() -> instance.getBean(ApplicationAvailability.class).getLivenessState() == LivenessState.BROKEN);
+        await().untilAsserted(() -> assertThatExceptionOfType(RegistryUnavailableException.class)
+                .isThrownBy(() -> jobs.find("Job 1"))
+                .withMessageContaining("needs a restart"));
+    }
+}

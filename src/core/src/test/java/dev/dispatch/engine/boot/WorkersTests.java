@@ -1,0 +1,230 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.sqlite.SQLiteDataSource;
+
+/** Several instances of an application with workers of its own, which share this process and find each other on loopback. */
+@Tag("cluster")
+class WorkersTests {
+    record Counter(int turns) {}
+
+    record Visit(String worker, String id, int state) {}
+
+    /** What the workers of all instances have done. */
+    private static final ConcurrentLinkedQueue<Visit> VISITS = new ConcurrentLinkedQueue<>();
+
+    private static final Set<String> RUNNING = ConcurrentHashMap.newKeySet();
+    private static final ConcurrentLinkedQueue<String> OVERLAPS = new ConcurrentLinkedQueue<>();
+    private static volatile CountDownLatch gate = new CountDownLatch(0);
+
+    @Configuration(proxyBeanMethods = false)
+    @AutoConfigurationPackage
+    @ImportAutoConfiguration(WorkersAutoConfiguration.class)
+    @Import({Client.class, Database.class})
+    static class Application {
+        @Bean
+        Worker<Counter> counters() {
+            return new Worker<>() {
+                @Override
+                public Counter turn(Counter state, Turn turn) throws InterruptedException {
+                    if (!RUNNING.add(turn.name())) {
+                        OVERLAPS.add(turn.name());
+                    }
+                    try {
+                        gate.await();
+                        VISITS.add(new Visit(turn.name(), turn.id(), state.turns()));
+                        return new Counter(state.turns() + 1);
+                    } finally {
+                        RUNNING.remove(turn.name());
+                    }
+                }
+
+                @Override
+                public Schedule schedule(Counter state) {
+                    return Schedule.every(Duration.ofMillis(400));
+                }
+            };
+        }
+    }
+
+    record Client(Workers<Counter> counters) {}
+
+    @Configuration(proxyBeanMethods = false)
+    static class Database {
+        @Bean
+        @ConditionalOnProperty(name = "dispatch.store.type", havingValue = "application")
+        DataSource database(@Value("${database}") String file) {
+            SQLiteDataSource database = new SQLiteDataSource();
+            database.setUrl("jdbc:sqlite:" + file);
+            return database;
+        }
+    }
+
+    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+
+    private Workers<Counter> start(String... settings) {
+        ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties(
+                        "dispatch.cluster.name=workers-" + System.nanoTime() / 1_000_000_000_000L,
+                        "spring.config.name=none",
+                        "logging.level.com.hazelcast=error")
+                .run(settings);
+        instances.add(instance);
+        return instance.getBean(Client.class).counters();
+    }
+
+    private static void crash(ConfigurableApplicationContext instance) {
+        Object center = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "center");
+        ((ApplicationContext) Objects.requireNonNull(center))
+                .getBean(HazelcastInstance.class)
+                .getLifecycleService()
+                .terminate();
+    }
+
+    @AfterEach
+    void stop() {
+        gate.countDown();
+        instances.forEach(ConfigurableApplicationContext::close);
+        VISITS.clear();
+    }
+
+    @Test
+    void workersGoOnWithTheirStateWhenInstancesComeAndGo() {
+        Workers<Counter> first = start();
+        Map<String, Counter> many = IntStream.range(0, 200)
+                .boxed()
+                .collect(Collectors.toMap(number -> "Device " + number, number -> new Counter(0)));
+        assertThat(first.enlist(many)).isEqualTo(200);
+        awaitTurns(first, 2);
+        Workers<Counter> second = start();
+        awaitTurns(second, 5);
+        await().untilAsserted(() ->
+                assertThat(second.stream().map(Status::center).distinct()).hasSize(2));
+
+        assertThat(OVERLAPS).isEmpty();
+        crash(instances.get(0));
+        awaitTurns(second, 10);
+        OVERLAPS.clear(); // unlike a killed process, this one has ended its turns
+        Workers<Counter> third = start();
+        awaitTurns(third, 15);
+        instances.get(1).close();
+        awaitTurns(third, 20);
+
+        assertThat(third.stream()).hasSize(200);
+        assertThat(OVERLAPS).isEmpty();
+        Map<String, Set<Integer>> states = VISITS.stream()
+                .collect(Collectors.groupingBy(Visit::worker, Collectors.mapping(Visit::state, Collectors.toSet())));
+        assertThat(states.values())
+                .allSatisfy(seen ->
+                        assertThat(seen).as("each state follows the one before").hasSize(1 + Collections.max(seen)));
+    }
+
+    private static void awaitTurns(Workers<Counter> workers, int turns) {
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(
+                                workers.stream().map(status -> status.state().turns()))
+                        .hasSize(200)
+                        .allMatch(taken -> taken >= turns));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sqlite", "application"})
+    void workersGoOnAfterAFullStop(String type, @TempDir Path folder) {
+        Path file = folder.resolve("workers.db");
+        String[] store = {"--dispatch.store.type=" + type, "--dispatch.store.file=" + file, "--database=" + file};
+        Workers<Counter> workers = start(store);
+        workers.enlist("Ada", new Counter(1_000));
+        workers.enlist("Bob", new Counter(2_000));
+        workers.enlist("Cid", new Counter(3_000));
+        await().until(() -> workers.find("Ada").orElseThrow().state().turns() > 1_002);
+        workers.pause("Bob");
+        workers.terminate("Cid");
+        instances.remove(0).close();
+
+        int last = VISITS.stream()
+                .filter(visit -> visit.worker().equals("Ada"))
+                .mapToInt(Visit::state)
+                .max()
+                .orElseThrow();
+        Workers<Counter> again = start(store);
+        await().until(() -> again.find("Ada").orElseThrow().state().turns() > last + 1);
+        assertThat(again.find("Bob").orElseThrow()).returns(true, Status::paused);
+        assertThat(again.find("Cid")).isEmpty();
+        assertThat(VISITS.stream().filter(visit -> visit.worker().equals("Ada")).map(Visit::state))
+                .as("no turn is repeated after a graceful stop")
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void refusedStartLeavesNoThreads() {
+        Set<HazelcastInstance> others = Hazelcast.getAllHazelcastInstances(); // of other tests in this JVM
+        assertThatThrownBy(() -> start("--dispatch.store.type=sqlite", "--dispatch.store.file=/proc/none/workers.db"))
+                .hasRootCauseInstanceOf(StartRefusedException.class);
+        await().until(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("workers-")
+                        || thread.getName().startsWith("worker-store")));
+        assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(others);
+    }
+
+    @Test
+    void updateWaitsForTheRunningTurn() throws Exception {
+        gate = new CountDownLatch(1);
+        Workers<Counter> workers = start();
+        workers.enlist("Ada", new Counter(0));
+        await().until(() -> RUNNING.contains("Ada"));
+        Thread updating = new Thread(() -> workers.update("Ada", state -> new Counter(state.turns() + 100)));
+        updating.start();
+        updating.join(200);
+        assertThat(updating.isAlive()).isTrue();
+        gate.countDown();
+        updating.join(10_000);
+        assertThat(updating.isAlive()).isFalse();
+        await().untilAsserted(() ->
+                assertThat(workers.find("Ada").orElseThrow().state().turns()).isGreaterThan(101));
+    }
+}

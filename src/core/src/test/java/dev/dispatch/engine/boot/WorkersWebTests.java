@@ -1,0 +1,422 @@
+package dev.dispatch.engine.boot;
+
+import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.boot.DeviceApplication.Device;
+import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.testing.Browser;
+import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Workers;
+import java.net.URI;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.FactoryBean;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.MediaType;
+import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.test.web.servlet.assertj.MvcTestResult;
+import org.springframework.test.web.servlet.setup.MockMvcBuilders;
+import org.springframework.web.context.WebApplicationContext;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.util.UriUtils;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The API and the console of an application's workers. The browser passes the application's security filters; calls of the API skip them. */
+@Tag("cluster")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class WorkersWebTests {
+    private static final String API = "/dispatch/api/workers";
+    private static final String DEVICES = API + "/devices";
+    private static final Device HEALTHY = new Device("10.0.0.1", 0);
+    private static final Device BROKEN = new Device("10.9.<b>7</b>", 0);
+
+    private final ConfigurableApplicationContext application = DeviceApplication.start();
+    private final WorkerEngine engine = application.getBean(WorkerEngine.class);
+    private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
+    private final MockMvcTester mvc =
+            MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) application)
+                    .build());
+
+    @BeforeEach
+    void terminateAll() {
+        engine.kinds()
+                .values()
+                .forEach(kind -> kind.rosters()
+                        .terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis()));
+    }
+
+    @AfterAll
+    void stop() {
+        application.getBean(DeviceApplication.class).printed.complete(true);
+        application.close();
+    }
+
+    @Test
+    void listIsSearchedSortedAndPaged() {
+        enlist("Ada", "Adam", "Bob", "Nadia");
+
+        JsonNode page = get(DEVICES + "?search=AD&sort=name,desc&size=2&page=1");
+
+        assertThat(page.get("content").findValuesAsString("name")).containsExactly("Ada");
+        assertThat(page.get("page")).hasToString("{\"size\":2,\"number\":1,\"totalElements\":3,\"totalPages\":2}");
+        assertThat(get(DEVICES + "?page=9").get("content")).isEmpty();
+    }
+
+    @Test
+    void kindsHaveTheirCounts() {
+        enlist("Ada", "Bob");
+        devices.enlist("Cid", BROKEN);
+        devices.pause("Bob");
+
+        await().untilAsserted(() -> assertThat(call("GET", API)).bodyJson().isEqualTo("""
+                [{"name": "devices", "workers": 3, "failing": 1, "paused": 1, "timeoutMillis": 60000},
+                 {"name": "reports", "workers": 0, "failing": 0, "paused": 0, "timeoutMillis": 100}]"""));
+        assertThat(get(DEVICES + "?sort=failures,desc").at("/content/0/name").stringValue())
+                .isEqualTo("Cid");
+    }
+
+    @Test
+    void onlyTheStateFollowsTheJsonSettingsOfTheApplication() {
+        enlist("Ada");
+
+        JsonNode ada = get(DEVICES + "/Ada");
+
+        assertThat(ada.propertyNames())
+                .containsExactlyInAnyOrder(
+                        "name",
+                        "state",
+                        "center",
+                        "enlistedAt",
+                        "nextTurnAt",
+                        "runningSince",
+                        "paused",
+                        "failures",
+                        "lastOutcome",
+                        "lastFailure");
+        assertThat(Instant.parse(ada.get("enlistedAt").stringValue())).isBeforeOrEqualTo(Instant.now());
+        assertThat(ada.get("state").propertyNames()).contains("poll_count");
+    }
+
+    @Test
+    void lastFailureOutlastsASuccess() {
+        devices.enlist("Ada", BROKEN);
+        await().until(() -> get(DEVICES + "/Ada").get("failures").intValue() > 0);
+        assertThat(get(DEVICES + "/Ada").at("/lastOutcome/succeeded").booleanValue())
+                .isFalse();
+
+        devices.update("Ada", device -> HEALTHY);
+        post("run", "{\"names\": [\"Ada\"]}");
+
+        await().until(() -> get(DEVICES + "/Ada").at("/lastOutcome/succeeded").booleanValue(false));
+        JsonNode ada = get(DEVICES + "/Ada");
+        assertThat(ada.get("failures").intValue()).isZero();
+        assertThat(ada.at("/lastFailure/message").stringValue()).contains("No route");
+    }
+
+    @Test
+    void actionsApplyToNamedMatchingOrAllWorkers() {
+        enlist("Ada", "Adam", "Bob", "Cid", "Dan", "Eve");
+
+        assertThat(post("pause", "{\"names\": [\"Ada\", \"Nobody\"]}")).hasBodyTextEqualTo("{\"workers\":1}");
+        assertThat(devices.stream().filter(Status::paused).map(Status::name)).containsExactly("Ada");
+        assertThat(post("run", "{\"all\": true}")).hasBodyTextEqualTo("{\"workers\":5}");
+        assertThat(post("resume", "{\"search\": \"ad\"}")).hasBodyTextEqualTo("{\"workers\":2}");
+        assertThat(devices.stream()).noneMatch(Status::paused);
+        assertThat(post("terminate", "{\"names\": []}")).hasBodyTextEqualTo("{\"workers\":0}");
+        assertThat(post("terminate", "{\"names\": [\"Bob\"]}")).hasBodyTextEqualTo("{\"workers\":1}");
+        assertThat(call("DELETE", DEVICES + "?search=ad")).hasBodyTextEqualTo("{\"terminated\":2}");
+        assertThat(call("DELETE", DEVICES + "?all=true")).hasBodyTextEqualTo("{\"terminated\":3}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a/b", "..", "100%", "a;b", "a+b &c=d?#", "example.json", "pause", "🦸 Ada"})
+    void anyNameIsFoundAndTerminated(String name) {
+        String encoded = UriUtils.encode(name, UTF_8);
+        for (String address : List.of(DEVICES + "/?name=" + encoded, DEVICES + "/" + encoded)) {
+            enlist(name);
+            assertThat(get(address).get("name").stringValue()).isEqualTo(name);
+            assertThat(call("DELETE", address)).hasStatus(204);
+            assertProblem(call("GET", address), 404, "There is no worker '" + name + "'");
+            assertProblem(call("DELETE", address), 404, "There is no worker '" + name + "'");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            GET    | /devices?page=x             | 400 | page must be a whole number, not 'x'
+            GET    | /devices?page=-1            | 400 | page must be 0 to 42949671, not -1
+            GET    | /devices?size=501           | 400 | size must be 1 to 500, not 501
+            GET    | /devices?sort=name,up       | 400 | sort must be a field, optionally with asc or desc
+            GET    | /devices?sort=colour        | 400 | Workers are sorted by one of [name, center
+            GET    | /devices?serach=a           | 400 | Unknown parameter 'serach'; allowed: page, search, size, sort
+            GET    | /devices?size=1&size=2      | 400 | Parameter 'size' must be given only once
+            GET    | /devices/                   | 400 | Required parameter 'name' is not present
+            GET    | /nobody                     | 404 | There are no workers of the kind 'nobody'
+            POST   | /devices/explode            | 404 | There is no POST at this address
+            DELETE | /devices                    | 400 | Set either search=… or all=true
+            DELETE | /devices?search=%20         | 400 | Set either search=… or all=true
+            DELETE | /devices?search=a&all=true  | 400 | Set either search=… or all=true
+            DELETE | /devices/Ada;b              | 400 | Pass a name with a semicolon as ?name=
+            DELETE | /devices/Ada?name=Bob       | 400 | Unknown parameter 'name'; none are allowed here
+            POST   | /devices/terminate          | 415 | Set the Content-Type to application/json
+            """)
+    void wrongRequestGetsAProblemDetail(String method, String address, int status, String detail) {
+        enlist("Ada");
+
+        assertProblem(call(method, API + address), status, detail);
+        assertThat(devices.find("Ada")).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                               | The body must be one of
+            null                             | The body must be one of
+            ["Ada"]                          | The body must be one of
+            {}                               | The body must be one of
+            {"search": " "}                  | The body must be one of
+            {"search": null}                 | The body must be one of
+            {"search": 1}                    | The body must be one of
+            {"all": false}                   | The body must be one of
+            {"names": "Ada"}                 | The body must be one of
+            {"all": true, "name": "Bob"}     | The body must be one of
+            {"names": ["Ada", null]}         | must be at most 500 strings
+            {"names": ["Ada"                 | The body is not valid JSON
+            {"all": true} x                  | The body is not valid JSON
+            {"search": "B", "search": "A"}   | repeats a field
+            """)
+    void wrongBodyGetsAProblemDetail(String body, String detail) {
+        enlist("Ada");
+
+        assertProblem(post("terminate", body), 400, detail);
+        assertThat(devices.find("Ada")).isPresent();
+    }
+
+    @Test
+    void requestsHaveLimits() {
+        String names = String.join(",", Collections.nCopies(501, "\"Ada\""));
+
+        assertProblem(
+                call("GET", DEVICES + "?search=" + "a".repeat(65)), 400, "search must have at most 64 characters");
+        assertProblem(post("pause", "{\"names\": [" + names + "]}"), 400, "at most 500");
+        assertProblem(post("pause", " ".repeat(600_000)), 413, "The body is too large");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/dispatch", DEVICES})
+    void otherMachinesNeedALogin(String path) {
+        assertThat(mvc.get().uri(path)).hasStatusOk();
+        assertProblem(mvc.get().uri(path).remoteAddress("192.0.2.7").exchange(), 403, "Log in");
+        assertProblem(mvc.get().uri(path).header("X-Forwarded-For", "192.0.2.7").exchange(), 403, "Log in");
+        assertProblem(mvc.get().uri(path).header("Host", "shop.example").exchange(), 403, "Log in");
+        assertThat(mvc.get().uri(path).remoteAddress("192.0.2.7").principal(() -> "Ada"))
+                .hasStatusOk();
+    }
+
+    @Test
+    void settingRemovesConsoleAndApi() {
+        WebApplicationContextRunner runner = new WebApplicationContextRunner()
+                .withInitializer(context ->
+                        context.getBeanFactory().registerSingleton("engine", new WorkerEngineFactory(engine)))
+                .withConfiguration(AutoConfigurations.of(WorkersWebConfiguration.class));
+
+        runner.run(context -> assertThat(context).hasSingleBean(RouterFunction.class));
+        runner.withPropertyValues("dispatch.web.enabled=false")
+                .run(context -> assertThat(context).doesNotHaveBean(RouterFunction.class));
+    }
+
+    /** Lends the engine to another context, which does not stop the product of a factory. */
+    private record WorkerEngineFactory(WorkerEngine engine) implements FactoryBean<WorkerEngine> {
+        @Override
+        public WorkerEngine getObject() {
+            return engine;
+        }
+
+        @Override
+        public Class<?> getObjectType() {
+            return WorkerEngine.class;
+        }
+    }
+
+    @Test
+    @NeedsBrowser
+    void consoleDrainsAndResumesAnotherInstance() {
+        String self = "/dispatch/api/centers/" + engine.centers().self().id();
+        assertProblem(call("POST", self + "/drain"), 409, "it is the last active center");
+        assertProblem(call("POST", "/dispatch/api/centers/" + new UUID(0, 0) + "/drain"), 404, "There is no center");
+        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members")
+                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
+                .toArray(String[]::new);
+
+        try (ConfigurableApplicationContext other = DeviceApplication.start(sameCluster);
+                Browser browser = open("")) {
+            browser.click("[aria-label='Drain Metropolis']");
+            browser.awaitText("#instances", "Metropolis drained");
+            assertThat(other.getBean(WorkerEngine.class).centers().self().state())
+                    .isEqualTo(Instance.State.DRAINED);
+            browser.click("[aria-label='Drain Gotham']");
+            browser.awaitText("#outcome", "Cannot drain Gotham");
+            assertThat(browser.accessibilityProblems()).isEmpty();
+
+            browser.click("[aria-label='Resume Metropolis']");
+            browser.awaitText("#instances", "Metropolis active");
+        }
+    }
+
+    @Test
+    @NeedsBrowser
+    void consoleSteersWorkersBehindALogin() {
+        String odd = "<i>a/b;%.</i> 🦸";
+        enlist("Ada", "Adam", "Bob");
+        devices.enlist(odd, new Device(BROKEN.address(), 9_007_199_254_740_993L));
+        try (Browser browser = open("")) {
+            browser.awaitText("tbody tr:first-child .outcome", "No route to 10.9.<b>7</b>");
+            browser.awaitText("#count-failing", "1");
+            browser.awaitText("[data-action=pause]", "Pause all 4");
+
+            browser.click("[data-name=Bob] input");
+            browser.awaitText("[data-action=pause]", "Pause selected");
+            browser.click("[data-action=pause]");
+            browser.awaitText("[data-name=Bob] .next", "paused");
+            assertThat(devices.stream().filter(Status::paused).map(Status::name))
+                    .containsExactly("Bob");
+            assertThat(browser.accessibilityProblems()).as("kind").isEmpty();
+
+            browser.find("#search").sendKeys("ad");
+            browser.awaitText("[data-action=terminate]", "Terminate all 2 matching");
+            browser.click("[data-action=terminate]");
+            browser.awaitText("dialog", "Terminate 2 workers matching “ad”?");
+            browser.click("dialog [autofocus]");
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Terminated 2 workers");
+            browser.awaitText("#empty", "No name contains “ad”");
+
+            browser.show(CONSOLE + "/workers/devices").click(".failing a");
+            browser.awaitText("#title", odd);
+            browser.awaitText("#last-outcome", "Failed after");
+            browser.awaitText("#failure", "10.9.<b>7</b>");
+            browser.awaitText("#state", "9007199254740993");
+            browser.click("[data-action=pause]");
+            browser.awaitText("#next-turn", "paused");
+            assertThat(browser.accessibilityProblems()).as("worker").isEmpty();
+            assertThat(browser.consoleMessages()).noneMatch(message -> message.contains("/dispatch"));
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#missing", "There is no such worker");
+            assertThat(devices.stream().map(Status::name)).containsExactly("Bob");
+        }
+    }
+
+    @Test
+    @NeedsBrowser
+    void refreshKeepsViewFocusSelectionAndErrors() {
+        Map<String, Device> many =
+                IntStream.range(100, 220).boxed().collect(Collectors.toMap(number -> "D" + number, number -> HEALTHY));
+        devices.enlist(many);
+        try (Browser browser = open("/workers/devices?sort=name,asc&page=7")) {
+            browser.awaitText("tbody tr:first-child", "D200");
+            browser.click("#previous");
+            browser.awaitText("tbody tr:first-child", "D150");
+            assertThat(browser.run("return location.search")).isEqualTo("?sort=name%2Casc&page=1");
+            browser.click("[data-name=D160] input");
+
+            browser.block("*/api/workers*");
+            browser.click("[data-action=pause]");
+            browser.awaitText("#outage", "The instance does not answer");
+            browser.run("document.querySelector('[data-name=D160] input').focus()");
+            enlist("A");
+            browser.block("nothing");
+
+            browser.awaitText("tbody tr:first-child", "D149");
+            browser.awaitLive();
+            assertThat(browser.find("#outcome").getText()).startsWith("Could not pause 1 selected worker");
+            assertThat(browser.shows("[data-name=D160] input:checked:focus")).isTrue();
+            browser.resize(320, 640);
+            assertThat(browser.run("return document.documentElement.scrollWidth <= 320"))
+                    .isEqualTo(true);
+            browser.back();
+            browser.awaitText("tbody tr:first-child", "D199");
+
+            browser.visit(CONSOLE + "/workers/devices?sort=nonsense");
+            browser.awaitText("#outcome", "This is the default view");
+            browser.awaitText("#matching", "121 workers");
+        }
+    }
+
+    @Test
+    @NeedsBrowser
+    void consoleShowsStuckAndLateWorkers() {
+        Workers<Report> reports = DeviceApplication.workers(application, "reports");
+        reports.enlist("Annual", new Report(0));
+        await().until(() -> get(API + "/reports/Annual").hasNonNull("runningSince"));
+        reports.enlist("Monthly", new Report(0));
+        try (Browser browser = open("/workers/reports")) {
+            browser.awaitText("[data-name=Annual] .next", "stuck for");
+            browser.awaitText("[data-name=Monthly] .next", "s late");
+        }
+    }
+
+    private Browser open(String path) {
+        Browser browser = Browser.open(DeviceApplication.port(application));
+        DeviceApplication.logIn(browser, path);
+        return browser;
+    }
+
+    private void enlist(String... names) {
+        for (String name : names) {
+            devices.enlist(name, HEALTHY);
+        }
+    }
+
+    private MvcTestResult call(String method, String address) {
+        return mvc.method(HttpMethod.valueOf(method)).uri(URI.create(address)).exchange();
+    }
+
+    private JsonNode get(String address) {
+        MvcTestResult result = call("GET", address);
+        assertThat(result).hasStatusOk().hasContentType(MediaType.APPLICATION_JSON);
+        return json(result);
+    }
+
+    private MvcTestResult post(String action, String body) {
+        return mvc.post()
+                .uri(DEVICES + "/" + action)
+                .contentType(MediaType.APPLICATION_JSON)
+                .content(body)
+                .exchange();
+    }
+
+    private static JsonNode json(MvcTestResult result) {
+        return JsonMapper.shared().readTree(result.getResponse().getContentAsByteArray());
+    }
+
+    private static void assertProblem(MvcTestResult result, int status, String detail) {
+        assertThat(result).hasStatus(status).hasContentType(MediaType.APPLICATION_PROBLEM_JSON);
+        assertThat(json(result).propertyNames()).containsExactlyInAnyOrder("title", "status", "detail", "instance");
+        assertThat(json(result).get("detail").stringValue()).contains(detail);
+    }
+}

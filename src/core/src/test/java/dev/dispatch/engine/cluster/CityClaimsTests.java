@@ -1,0 +1,63 @@
+package dev.dispatch.engine.cluster;
+
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.hazelcast.client.test.TestHazelcastFactory;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.CityClaims.Claim;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.TestSettings;
+import java.util.List;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.ProxyFactory;
+
+@Tag("cluster")
+class CityClaimsTests {
+    private final TestHazelcastFactory factory = new TestHazelcastFactory();
+
+    @AfterEach
+    void stop() {
+        factory.shutdownAll();
+    }
+
+    /** For example because both processes had no processor for five seconds. */
+    @Test
+    void startIsRefusedIfAllOtherCentersAreLostMeanwhile() {
+        HazelcastInstance only = factory.newHazelcastInstance(config());
+        HazelcastInstance newcomer = factory.newHazelcastInstance(config().setLiteMember(true));
+        DispatchProperties properties = TestSettings.of("dispatch.city=Gotham");
+        CityClaims claims = new CityClaims(
+                whenMapIsAskedFor(newcomer, only::shutdown),
+                new InstanceConfiguration().passwordKey(properties),
+                properties);
+
+        assertThatThrownBy(() -> claims.claim())
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageContaining("start it again");
+    }
+
+    private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {
+        return ProxyFactory.getProxy(HazelcastInstance.class, (MethodInterceptor) call -> {
+            if (call.getMethod().getName().equals("getMap")) {
+                action.run();
+            }
+            return call.getMethod().invoke(member, call.getArguments());
+        });
+    }
+
+    private static Config config() {
+        Config config = new Config()
+                .setProperty("hazelcast.logging.type", "none")
+                // by default, operations wait two minutes for a member that holds data
+                .setProperty("hazelcast.invocation.max.retry.count", "3");
+        CompactType.register(config, List.of(recordType("dispatch.claim", Claim.class)));
+        return config;
+    }
+}

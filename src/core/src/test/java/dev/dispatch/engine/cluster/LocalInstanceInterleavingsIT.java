@@ -1,0 +1,59 @@
+package dev.dispatch.engine.cluster;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.testing.Interleavings;
+import dev.dispatch.testing.TestSettings;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class LocalInstanceInterleavingsIT {
+    private static final Instant NOW = Instant.ofEpochMilli(1);
+    private static final CenterReport REPORT = new CenterReport(NOW, 1, 1, 1, 1, 1);
+
+    @Test
+    void lastAnnouncedStateIsLeaving() {
+        DispatchProperties properties = TestSettings.of();
+        HazelcastInstance hazelcast = hazelcast();
+        Interleavings.check(Instance.State.LEAVING, () -> {
+            List<Instance.State> announced = new ArrayList<>();
+            LocalInstance center = new LocalInstance(
+                    hazelcast, () -> NOW, properties, "Gotham", 4900, status -> announced.add(status.state()));
+
+            Interleavings.runAll(
+                    () -> center.report(REPORT, List.of()),
+                    center::announceAgain,
+                    () -> center.become(Instance.State.LEAVING));
+
+            return announced.get(announced.size() - 1);
+        });
+    }
+
+    private static HazelcastInstance hazelcast() {
+        Member member = stub(
+                Member.class,
+                Map.of(
+                        "getUuid", new UUID(0, 1),
+                        "getSocketAddress", new InetSocketAddress(InetAddress.getLoopbackAddress(), 5701)));
+        return stub(
+                HazelcastInstance.class, Map.of("getCluster", stub(Cluster.class, Map.of("getLocalMember", member))));
+    }
+
+    private static <T> T stub(Class<T> type, Map<String, Object> results) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (stub, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> stub == arguments[0];
+                    case "hashCode" -> System.identityHashCode(stub);
+                    default -> results.get(method.getName());
+                }));
+    }
+}

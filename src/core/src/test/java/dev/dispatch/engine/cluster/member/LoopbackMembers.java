@@ -1,0 +1,76 @@
+package dev.dispatch.engine.cluster.member;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import dev.dispatch.engine.settings.DispatchProperties;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+/** Members on the real loopback network. They find each other on twenty ports that were free, and end with the test. */
+final class LoopbackMembers implements AfterEachCallback {
+    private final int port = firstFreePort();
+    private final List<HazelcastInstance> started = new CopyOnWriteArrayList<>();
+
+    /** The first of the twenty ports. */
+    int port() {
+        return port;
+    }
+
+    /** The configuration of a center with these settings. */
+    Config config(Map<String, String> settings) {
+        return MemberConfig.of(properties(settings));
+    }
+
+    DispatchProperties properties(Map<String, String> settings) {
+        Map<String, String> all = new HashMap<>();
+        // other processes may run the same test
+        all.put("dispatch.cluster.name", "loopback-" + ProcessHandle.current().pid());
+        all.put("dispatch.cluster.port", "" + port);
+        all.putAll(settings);
+        return new Binder(new MapConfigurationPropertySource(all)).bindOrCreate("dispatch", DispatchProperties.class);
+    }
+
+    HazelcastInstance start() {
+        return start(config(Map.of()));
+    }
+
+    HazelcastInstance start(Config config) {
+        HazelcastInstance member = HazelcastInstanceFactory.newHazelcastInstance(config, null, new MemberContext());
+        started.add(member);
+        return member;
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        started.forEach(member -> member.getLifecycleService().terminate());
+    }
+
+    /** Below the ports that the system gives to clients. */
+    private static int firstFreePort() {
+        return RandomGenerator.getDefault()
+                .ints(20_000, 30_000)
+                .filter(port -> IntStream.range(port, port + 20).allMatch(LoopbackMembers::isFree))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+}

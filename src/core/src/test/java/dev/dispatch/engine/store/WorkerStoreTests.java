@@ -1,0 +1,355 @@
+package dev.dispatch.engine.store;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.withSettings;
+
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerSelection;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** The store on SQLite, with seven kinds of real rosters and no cluster. */
+class WorkerStoreTests {
+    private static final List<String> KINDS = List.of("a", "b", "c", "d", "e", "f", "g");
+    private static final Set<Integer> OWN = IntStream.range(0, 53).boxed().collect(Collectors.toSet());
+    private static final RosterId FIRST = new RosterId("a", 0);
+    private static final RosterId OF_ANOTHER_INSTANCE = new RosterId("a", 53);
+    private static final UUID HERE = new UUID(0, 1);
+    private static final long LONG_AGO = 1_000;
+
+    private final Map<RosterId, Roster> cluster = new ConcurrentHashMap<>();
+    private final StoreStatus status = new StoreStatus(new SimpleMeterRegistry());
+    private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+
+    /** Each is one statement, or one transaction. */
+    private final AtomicInteger connections = new AtomicInteger();
+
+    private final AtomicInteger questionsForBackups = new AtomicInteger();
+    private final JdbcTemplate sql;
+    private final WorkerTable table;
+    private final WorkerStore store;
+    private volatile CompletableFuture<Boolean> isConnected = completedFuture(true);
+    private volatile CompletableFuture<Boolean> backupsAnswer = completedFuture(true);
+
+    WorkerStoreTests(@TempDir Path folder) {
+        DriverManagerDataSource file = new DriverManagerDataSource(
+                "jdbc:sqlite:" + folder.resolve("workers.db") + "?synchronous=OFF&busy_timeout=30000");
+        sql = new JdbcTemplate(file);
+        DelegatingDataSource pool = new DelegatingDataSource(file) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                connections.incrementAndGet();
+                if (!isConnected.join()) {
+                    throw new SQLException("Connection refused");
+                }
+                return super.getConnection();
+            }
+        };
+        table = new WorkerTable(pool, Dialect.SQLITE, "the store");
+        table.open();
+        connections.set(0);
+        store = new WorkerStore(table, () -> {}, status, failures::add);
+    }
+
+    @AfterEach
+    void stop() {
+        store.stop();
+        assertThat(failures).isEmpty();
+    }
+
+    private Map<String, Rosters> kinds() {
+        return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
+    }
+
+    private WorkerRosters rosters() {
+        return new WorkerRosters(kinds(), table, () -> {});
+    }
+
+    private Rosters rosters(String kind) {
+        Rosters rosters = mock(Rosters.class, withSettings().stubOnly());
+        when(rosters.own()).thenReturn(OWN);
+        when(rosters.all()).thenReturn(IntStream.range(0, 54).boxed().collect(Collectors.toSet()));
+        when(rosters.copy(anyInt())).then(call -> cluster.get(new RosterId(kind, call.getArgument(0))));
+        when(rosters.load(anyInt(), any()))
+                .then(call -> completedFuture(
+                        cluster.putIfAbsent(new RosterId(kind, call.getArgument(0)), call.getArgument(1)) == null));
+        when(rosters.findUnsaved(any(), anyInt())).then(call -> {
+            Set<Integer> keys = call.getArgument(0);
+            Map<Integer, Roster.UnsavedChanges> answers = new HashMap<>();
+            cluster.forEach((id, roster) -> {
+                if (id.kind().equals(kind) && keys.contains(id.key())) {
+                    answers.put(id.key(), roster.unsaved(call.getArgument(1)));
+                }
+            });
+            return completedFuture(answers);
+        });
+        when(rosters.markSaved(anyInt(), anyLong(), anyBoolean())).then(call -> {
+            questionsForBackups.incrementAndGet();
+            boolean isRecorded = roster(new RosterId(kind, call.getArgument(0)))
+                    .markSaved(HERE, call.getArgument(1), call.getArgument(2));
+            return backupsAnswer.thenApply(answered -> isRecorded);
+        });
+        return rosters;
+    }
+
+    private Roster roster(RosterId id) {
+        return cluster.computeIfAbsent(id, missing -> {
+            Roster roster = Roster.stored(WorkerEntry.TYPE, 1);
+            UUID home = OWN.contains(id.key()) ? HERE : new UUID(0, 2);
+            WorkerEntries.Request request = new WorkerEntries.Request(Set.of(home), false, 0, false, false);
+            roster.tasks()
+                    .exchange(new WorkerEntries.Exchange(
+                            new Placement(home, "Gotham", Instant.EPOCH),
+                            home,
+                            request,
+                            1,
+                            WorkerEntries.Results.of(List.of()),
+                            new long[0]));
+            return roster;
+        });
+    }
+
+    private void enlist(RosterId id, String prefix, int count) {
+        List<WorkerEntries.Result> workers = IntStream.range(0, count)
+                .mapToObj(place -> WorkerEntries.Result.ofNew(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
+                .toList();
+        roster(id).tasks().enlist(UUID.randomUUID(), WorkerEntries.Results.of(workers), LONG_AGO);
+    }
+
+    private void terminate(RosterId id, String search) {
+        roster(id).terminate(UUID.randomUUID(), WorkerSelection.matching(search), System.currentTimeMillis());
+    }
+
+    private int living() {
+        return Objects.requireNonNull(
+                sql.queryForObject("SELECT count(*) FROM dispatch_workers WHERE ended_at IS NULL", Integer.class));
+    }
+
+    private static boolean saveNext(WorkerRosters rosters) {
+        return rosters.saveNext(rosters.findUnsaved(rosters.own(), 0));
+    }
+
+    private static CompletableFuture<Void> inBackground(Runnable task) {
+        return CompletableFuture.runAsync(task, new SimpleAsyncTaskExecutor());
+    }
+
+    @Test
+    void startTakesAFewStatementsForAllRosters() {
+        WorkerRosters rosters = rosters();
+        rosters.own().forEach(id -> enlist(id, "w", 2));
+        saveNext(rosters);
+        cluster.clear();
+        connections.set(0);
+
+        store.start(kinds(), false);
+        store.awaitLoaded();
+
+        assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.size() == 2);
+        assertThat(connections).hasValueLessThanOrEqualTo(3); // the kinds, one page, old ends
+    }
+
+    @Test
+    void changesOfAllRostersAreSavedTogether() {
+        WorkerRosters rosters = rosters();
+        rosters.own().forEach(id -> enlist(id, "w", 1));
+
+        assertThat(saveNext(rosters)).isFalse();
+
+        assertThat(connections).hasValue(1);
+        assertThat(living()).isEqualTo(7 * 53);
+        assertThat(cluster.values()).allMatch(roster -> roster.isSaved(roster.position()));
+    }
+
+    @Test
+    void unlistedTurnsOfAllRostersAreSavedTogetherAtTheEnd() {
+        WorkerRosters rosters = rosters();
+        rosters.own().forEach(id -> enlist(id, "w", 1));
+        saveNext(rosters);
+        sql.update("DELETE FROM dispatch_workers");
+        connections.set(0);
+
+        rosters.saveRest();
+
+        assertThat(connections).hasValue(1);
+        assertThat(living()).isEqualTo(7 * 53);
+    }
+
+    @Test
+    void backlogIsSavedInBatches() {
+        WorkerRosters rosters = rosters();
+        enlist(FIRST, "w", 5_400);
+
+        assertThat(saveNext(rosters)).isTrue();
+        assertThat(roster(FIRST).unsaved(0).waiting()).isPositive().isEqualTo(5_400 - living());
+
+        assertThat(saveNext(rosters)).isFalse();
+        assertThat(living()).isEqualTo(5_400);
+    }
+
+    @Test
+    void stopSavesAllChangesOfAnotherInstance() {
+        enlist(OF_ANOTHER_INSTANCE, "w", 5_400);
+        store.start(kinds(), false);
+
+        store.stop();
+
+        assertThat(living()).isEqualTo(5_400);
+    }
+
+    @Test
+    void endsWaitForTheirBackupsWhichAreAskedTogether() {
+        WorkerRosters rosters = rosters();
+        List<RosterId> ids = List.of(FIRST, new RosterId("g", 52));
+        ids.forEach(id -> enlist(id, "w", 1));
+        saveNext(rosters);
+        ids.forEach(id -> terminate(id, ""));
+
+        assertEndsWaitForBackups(() -> saveNext(rosters), 2);
+    }
+
+    @Test
+    void endsAtAnotherInstanceWaitForTheirBackups() {
+        WorkerRosters rosters = rosters();
+        enlist(OF_ANOTHER_INSTANCE, "w", 1);
+        rosters.saveRest();
+        terminate(OF_ANOTHER_INSTANCE, "");
+
+        assertEndsWaitForBackups(rosters::saveRest, 1);
+    }
+
+    @Test
+    void newWorkerIsSavedOnlyWhenTheBackupsHaveIt() {
+        WorkerRosters rosters = rosters();
+        enlist(FIRST, "w", 1);
+        backupsAnswer = new CompletableFuture<>();
+
+        CompletableFuture<Void> saved = inBackground(() -> saveNext(rosters));
+
+        await().until(() -> questionsForBackups.get() == 1);
+        int early = living();
+        backupsAnswer.complete(true);
+        saved.join();
+        assertThat(List.of(early, living())).containsExactly(0, 1);
+    }
+
+    private void assertEndsWaitForBackups(Runnable save, int ends) {
+        questionsForBackups.set(0);
+        backupsAnswer = new CompletableFuture<>();
+
+        CompletableFuture<Void> saved = inBackground(save);
+
+        await().until(() -> questionsForBackups.get() == ends);
+        assertThat(living()).isEqualTo(ends);
+        backupsAnswer.complete(true);
+        saved.join();
+        assertThat(living()).isZero();
+    }
+
+    /** Makes more changes than a roster lists. */
+    private void overflow(RosterId id) {
+        while (!roster(id).unsaved(0).overflowed()) {
+            roster(id)
+                    .tasks()
+                    .steer(UUID.randomUUID(), WorkerSelection.matching(""), WorkerEntries.Steering.PAUSE, LONG_AGO);
+        }
+    }
+
+    @Test
+    void rosterThatHasOverflowedIsSavedWhole() {
+        WorkerRosters rosters = rosters();
+        enlist(FIRST, "old", 3);
+        saveNext(rosters);
+        terminate(FIRST, "old");
+        enlist(FIRST, "new", 100);
+        overflow(FIRST);
+
+        saveNext(rosters);
+
+        assertThat(living()).isEqualTo(100);
+        assertThat(roster(FIRST).isSaved(roster(FIRST).position())).isTrue();
+    }
+
+    @Test
+    void mergedRosterOfAnotherInstanceIsSavedWholeAtTheEnd() {
+        enlist(OF_ANOTHER_INSTANCE, "w", 3);
+        Roster side = roster(OF_ANOTHER_INSTANCE);
+        side.markSaved(new UUID(0, 2), side.position(), false);
+        cluster.put(OF_ANOTHER_INSTANCE, Roster.merge(side, side));
+
+        rosters().saveRest();
+
+        assertThat(living()).isEqualTo(3);
+    }
+
+    @Test
+    void storeThatHangsBeforeAnyRosterIsLoadedIsNotSafe() {
+        isConnected = new CompletableFuture<>();
+        store.start(kinds(), false);
+        CompletableFuture<Void> loaded = inBackground(store::awaitLoaded);
+        await().until(() -> connections.get() > 0);
+
+        assertThat(status.isSafe(System.nanoTime() + Duration.ofSeconds(31).toNanos()))
+                .isFalse();
+        assertThat(loaded).isNotDone();
+
+        long hungUntil = System.nanoTime();
+        isConnected.complete(true);
+        loaded.join();
+        assertThat(cluster).hasSize(7 * 53);
+        await().until(() -> status.isSafe(hungUntil + StoreStatus.TOLERANCE.toNanos()));
+    }
+
+    @Test
+    void startDoesNotWaitForAStoreThatFails() {
+        isConnected = completedFuture(false);
+
+        assertThat(store.sample("a")).isEmpty();
+        assertThat(store.sample("b")).isEmpty();
+        assertThat(connections).hasValue(1);
+        enlist(FIRST, "w", 3);
+        store.start(kinds(), false);
+        store.awaitLoaded();
+
+        assertThat(cluster).containsOnlyKeys(FIRST);
+        await().until(() -> status.unsaved() == 3);
+        isConnected = completedFuture(true);
+        await().until(() -> living() == 3 && status.failure() == null);
+    }
+}

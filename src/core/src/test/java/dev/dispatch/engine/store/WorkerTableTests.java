@@ -1,0 +1,364 @@
+package dev.dispatch.engine.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.Tombstone.Cause;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.testing.PostgresqlServer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** On SQLite and on a real PostgreSQL. */
+@ParameterizedClass
+@EnumSource(Dialect.class)
+class WorkerTableTests {
+    private static final long NOW = 1_764_300_000_123L;
+    private static final RosterId SITES = new RosterId("sites", 5);
+
+    @Parameter
+    Dialect dialect = Dialect.SQLITE;
+
+    @TempDir
+    Path folder = Path.of("");
+
+    private HikariDataSource pool = new HikariDataSource();
+    private WorkerTable table = new WorkerTable(pool, dialect, "");
+
+    @BeforeEach
+    void open() {
+        pool = dialect == Dialect.SQLITE
+                ? StoreConfiguration.sqlite(folder.resolve("data/workers.db"))
+                : StoreConfiguration.postgresql(
+                        PostgresqlServer.shared().createDatabase(), PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+        table = new WorkerTable(pool, dialect, "the store");
+        new JdbcTemplate(pool).execute("CREATE TABLE invoices (id INTEGER)"); // of the application
+        table.open();
+        table.open();
+    }
+
+    @AfterEach
+    void close() {
+        pool.close();
+    }
+
+    static WorkerSnapshot worker(
+            String name, long version, String state, WorkerEntry.@Nullable Failure failure, long endedAt) {
+        WorkerEntry task = new WorkerEntry(
+                state.getBytes(StandardCharsets.UTF_8),
+                version,
+                WorkerEntry.NO_TURN,
+                35,
+                0,
+                failure != null,
+                0,
+                failure,
+                null,
+                0,
+                Roster.NEVER,
+                0);
+        long next = failure == null ? Roster.NEVER : NOW + 7;
+        return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
+    }
+
+    private void save(WorkerSnapshot... workers) {
+        table.save(Map.of(SITES, List.of(workers)));
+    }
+
+    private Roster load(RosterId roster) {
+        return Objects.requireNonNull(load(Set.of(roster)).get(roster));
+    }
+
+    private Map<RosterId, Roster> load(Set<RosterId> rosters) {
+        Map<RosterId, Roster> loaded = new HashMap<>();
+        table.load(rosters, NOW, complete -> {
+            complete.forEach((id, roster) -> assertThat(loaded.put(id, roster)).isNull());
+            return true;
+        });
+        return loaded;
+    }
+
+    private String state(String name) {
+        WorkerSnapshot worker = load(SITES).find(name);
+        return worker == null ? "none" : new String(((WorkerEntry) worker.state()).state(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void workerIsLoadedAsItWasSaved() {
+        WorkerEntry.Failure failure = new WorkerEntry.Failure(2, NOW - 9, NOW - 8, NOW - 7, "Timeout \"äöü\" 🦸");
+        save(worker("Idle", 1, "{}", null, 0), worker("Failing", 1, "[1]", failure, 0));
+
+        Roster loaded = load(SITES);
+        assertThat(loaded.size()).isEqualTo(2);
+        assertThat(loaded.find("Idle")).usingRecursiveComparison().isEqualTo(worker("Idle", 1, "{}", null, 0));
+        assertThat(loaded.find("Failing"))
+                .usingRecursiveComparison()
+                .isEqualTo(worker("Failing", 1, "[1]", failure, 0));
+        assertThat(load(new RosterId("sites", 6)).size()).isZero();
+        assertThat(load(new RosterId("mails", 5)).size()).isZero();
+        assertThat(table.kinds()).containsExactly("sites");
+    }
+
+    @Test
+    void laterVersionWinsAndAnEndIsFinal() {
+        save(worker("Ada", 7, "7", null, 0));
+        save(worker("Ada", 6, "6", null, 0));
+        assertThat(state("Ada")).isEqualTo("7");
+        save(worker("Ada", 8, "8", null, 0));
+        assertThat(state("Ada")).isEqualTo("8");
+        save(worker("Ada", 8, "8", null, NOW + 1));
+        save(worker("Ada", 9, "9", null, 0));
+        assertThat(state("Ada")).isEqualTo("none");
+    }
+
+    @Test
+    void lateSaveDoesNotLowerTheTurnThatAMergeHasRaised() {
+        WorkerSnapshot before = worker("Ada", 7, "7", null, 0);
+        save(new WorkerSnapshot("Ada", before.state(), NOW, 9, Roster.NEVER, 0, null));
+        save(before);
+        assertThat(load(SITES).find("Ada")).returns(9, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void missingWorkersEndAndOldEndsAreDeleted() {
+        save(worker("Ada", 1, "1", null, 0), worker("Bob", 1, "1", null, 0));
+        table.endMissing(SITES, Set.of("Bob"), NOW + 1);
+        assertThat(state("Ada")).isEqualTo("none");
+        assertThat(state("Bob")).isEqualTo("1");
+        table.deleteEnded(Set.of(SITES), NOW + 4_000_000);
+        assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))
+                .containsExactly("Bob");
+    }
+
+    @Test
+    void newDeadlineIsSavedUnderTheSameVersion() {
+        save(worker("Ada", 7, "7", null, 0));
+        WorkerEntry task = new WorkerEntry(
+                new byte[] {'7'}, 7, WorkerEntry.NO_TURN, 35, 0, false, 0, null, null, Long.MIN_VALUE, NOW + 9, -3);
+        WorkerSnapshot rescheduled = new WorkerSnapshot("Ada", task, NOW, 3, NOW + 5, 0, null);
+
+        save(rescheduled);
+
+        assertThat(load(SITES).find("Ada")).usingRecursiveComparison().isEqualTo(rescheduled);
+    }
+
+    @Test
+    void rowOfTheFirstSchemaHasNoSchedule() {
+        new JdbcTemplate(pool).update("""
+                INSERT INTO dispatch_workers (kind, roster, name, state, enlisted_at, turn, took_millis, version, paused, failures) \
+                VALUES ('sites', 5, 'Ada', '7', ?, 3, 35, 7, 0, 0)""", NOW);
+
+        assertThat(load(SITES).find("Ada")).usingRecursiveComparison().isEqualTo(worker("Ada", 7, "7", null, 0));
+    }
+
+    /** Java and the databases sort the last two kinds differently. Large states make pages of 500 rows. */
+    @Test
+    void anyRostersAreLoadedWholeAcrossPages() {
+        Random random = new Random(1);
+        Map<RosterId, List<WorkerSnapshot>> saved = new TreeMap<>();
+        for (String kind : List.of("Z", "a", "a b", "\uFF21", "🦸")) {
+            for (int key : List.of(2, 10, 11)) {
+                int size = List.of(0, 1, 499, 500, 1_001).get(random.nextInt(5));
+                saved.put(
+                        new RosterId(kind, key),
+                        IntStream.range(0, size)
+                                .mapToObj(place -> worker("w" + place, 1, "1", null, 0))
+                                .toList());
+            }
+        }
+        saved.put(SITES, List.of(worker("Large", 1, '"' + "x".repeat(70_000) + '"', null, 0)));
+        table.save(saved);
+
+        for (int oneIn : List.of(1, 2, 2, 3, 5)) {
+            Set<RosterId> own = saved.keySet().stream()
+                    .filter(id -> random.nextInt(oneIn) == 0)
+                    .collect(Collectors.toSet());
+            assertThat(load(own))
+                    .containsOnlyKeys(own)
+                    .allSatisfy((id, roster) -> assertThat(saved.get(id)).hasSize(roster.size()));
+        }
+    }
+
+    @Test
+    void onlyRecentEndsAreLoaded() {
+        save(worker("Old", 1, "1", null, NOW - 4_000_000), worker("Recent", 1, "1", null, NOW - 1));
+
+        assertThat(load(SITES).lookUp("Old").tombstone()).isNull();
+        assertThat(load(SITES).lookUp("Recent").tombstone()).isNotNull();
+    }
+
+    @Test
+    void deletionKeepsRecentEndsAndOtherRosters() {
+        List<WorkerSnapshot> old = List.of(worker("Old", 1, "1", null, NOW - 4_000_000));
+        table.save(Map.of(SITES, old, new RosterId("sites", 6), old, new RosterId("mails", 5), old));
+        save(worker("Recent", 1, "1", null, NOW - 1));
+
+        assertThat(table.deleteEnded(Set.of(SITES), NOW)).isFalse();
+
+        assertThat(new JdbcTemplate(pool)
+                        .queryForList("SELECT kind || roster || name FROM dispatch_workers", String.class))
+                .containsExactlyInAnyOrder("sites5Recent", "sites6Old", "mails5Old");
+    }
+
+    /** The other instance could be waiting for a row that the deletion has locked. */
+    @Test
+    void deletionDoesNotWaitForARowThatAnotherInstanceSaves() throws SQLException {
+        if (dialect == Dialect.SQLITE) {
+            return; // has one writer at a time
+        }
+        save(worker("Ada", 1, "1", null, NOW - 4_000_000), worker("Bob", 1, "1", null, NOW - 4_000_000));
+        try (Connection other = pool.getConnection();
+                Statement enlist = other.createStatement()) {
+            other.setAutoCommit(false);
+            enlist.execute("UPDATE dispatch_workers SET ended_at = NULL WHERE name = 'Ada'");
+            table.deleteEnded(Set.of(SITES), NOW);
+            other.commit();
+        }
+        assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))
+                .containsExactly("Ada");
+    }
+
+    @Test
+    void sampleHasExactStatesOfLivingWorkers() {
+        save(worker("Ada", 1, "\"\\u0000\"", null, 0), worker("Bob", 1, "1", null, NOW));
+        assertThat(table.sample("sites")).containsExactly("\"\\u0000\"".getBytes(StandardCharsets.UTF_8));
+        assertThat(table.sample("mails")).isEmpty();
+
+        save(IntStream.range(0, 30)
+                .mapToObj(place -> worker("w" + place, 1, "1", null, 0))
+                .toArray(WorkerSnapshot[]::new));
+        assertThat(table.sample("sites")).hasSize(20);
+    }
+
+    @Test
+    void anyFailureMessageIsSaved() {
+        save(worker("Ada", 1, "1", new WorkerEntry.Failure(1, NOW, NOW, NOW, "no\0answer " + "🦸".charAt(0)), 0));
+
+        WorkerEntry task =
+                (WorkerEntry) Objects.requireNonNull(load(SITES).find("Ada")).state();
+        assertThat(Objects.requireNonNull(task.failure()).message()).startsWith("no\uFFFDanswer ");
+    }
+
+    /** The names of the devices for which the SQL of the guide finds the address. SQLite has no casts to jsonb. */
+    private List<String> queryAsInTheGuide() throws IOException {
+        String guide = Files.readString(Path.of("docs/workers.md"));
+        String sql = guide.split("```sql\n", -1)[1].split("```", -1)[0].replace("'devices'", "'sites'");
+        return new JdbcTemplate(pool)
+                .query(
+                        dialect == Dialect.SQLITE ? sql.replace("::jsonb", "") : sql,
+                        (row, index) -> "10.0.0.1".equals(row.getString(2)) ? row.getString(1) : "");
+    }
+
+    private static String device(String value) {
+        return "{\"address\":\"10.0.0.1\",\"value\":" + value + "}";
+    }
+
+    @Test
+    void anyStateComesBackIdenticalAndTheSqlOfTheGuideReadsIt() throws IOException {
+        List<String> values = new ArrayList<>(List.of(
+                "1e131071",
+                "1E+131072",
+                "-12.5e131071",
+                "1e-16383",
+                "1.0e-16383",
+                "0E-2147483647",
+                "0E+2147483647",
+                "1e99999999999",
+                "9".repeat(131_073),
+                "0." + "1".repeat(16_384),
+                "[NaN, -Infinity, true, null]",
+                "{\"\\u0000\": 1}",
+                "\"\\ud83e\\uddb8\\ud83e\""));
+        List<String> parts = List.of(
+                "\\u0000",
+                "\\\\",
+                "u0000",
+                "\\\"",
+                "\\uD83E",
+                "\\uDDB8",
+                "\\u0001",
+                "\\n",
+                "🦸",
+                "ä",
+                "\uFFFF",
+                " 1e999999 ",
+                "'",
+                "{,}");
+        Random random = new Random(2);
+        while (values.size() < 400) {
+            values.add(
+                    random.ints(5, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining("", "\"", "\"")));
+        }
+        save(IntStream.range(0, values.size())
+                .mapToObj(place -> worker("w" + place, 1, device(values.get(place)), null, 0))
+                .toArray(WorkerSnapshot[]::new));
+
+        assertThat(queryAsInTheGuide()).hasSameSizeAs(values).doesNotContain("");
+        assertThat(load(SITES).living())
+                .hasSameSizeAs(values)
+                .allSatisfy(worker -> assertThat(((WorkerEntry) worker.state()).state())
+                        .asString(StandardCharsets.UTF_8)
+                        .isEqualTo(
+                                device(values.get(Integer.parseInt(worker.name().substring(1))))));
+    }
+
+    @Test
+    void stateIsStoredTwiceOnlyWhileJsonbRefusesIt() {
+        String usual = "[\"\\\\u0000 \\ud83e\\uddb8 1e999999\", -1.5E+300, 1e131071, 1e-16383, false]";
+        save(worker("Ada", 1, "[\"a\\u0000\\udc00\", 1e131072]", null, 0));
+        JdbcTemplate sql = new JdbcTemplate(pool);
+        assertThat(sql.queryForList("SELECT state FROM dispatch_workers", String.class))
+                .containsExactly("[\"a\uFFFD\uFFFD\", \"1e131072\"]");
+
+        save(worker("Ada", 2, usual, null, 0));
+        assertThat(sql.queryForList("SELECT state FROM dispatch_workers WHERE exact_state IS NULL", String.class))
+                .containsExactly(usual);
+    }
+
+    @Test
+    void stateThatSomebodyElseHasChangedWinsOverTheOriginal() {
+        save(worker("Ada", 1, "\"\\u0000\"", null, 0));
+
+        new JdbcTemplate(pool).update("UPDATE dispatch_workers SET state = '\"mended\"'");
+
+        assertThat(state("Ada")).isEqualTo("\"mended\"");
+    }
+
+    @Test
+    void loadMakesTheStateOfAnEarlierVersionQueryable() throws IOException {
+        String state = device("\"\\u0000\"");
+        save(worker("Ada", 1, "1", null, 0));
+        new JdbcTemplate(pool).update("UPDATE dispatch_workers SET state = ?", state);
+
+        assertThat(state("Ada")).isEqualTo(state);
+
+        assertThat(queryAsInTheGuide()).containsExactly("Ada");
+        assertThat(state("Ada")).isEqualTo(state);
+    }
+}

@@ -1,0 +1,147 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The application of a simulation. Each state is unique, and knows the one that it was made from. */
+final class SimulatedWorkers {
+    private static final long CRON_MILLIS = 3_000;
+    private static final Schedule RARE_IN_NEWER_VERSION = Schedule.every(Duration.ofSeconds(15));
+    private static final StateCodec<State> CODEC =
+            new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(State.class));
+
+    /** How a worker behaves; also its name. */
+    enum Role {
+        FREQUENT(Schedule.every(Duration.ofMillis(500))),
+        RARE(Schedule.every(Duration.ofSeconds(40))),
+        ONCE(Schedule.once()),
+        /** One turn, which takes seconds. */
+        SLOW(Schedule.once()),
+        CRON(Schedule.cron("*/3 * * * * *", ZoneOffset.UTC)),
+        FAILING(Schedule.every(Duration.ofSeconds(2))),
+        /** Often hangs until it is interrupted. */
+        HANGING(Schedule.every(Duration.ofSeconds(5))),
+        /** Often hangs, and ignores the interrupt for a while. */
+        STUCK(Schedule.every(Duration.ofSeconds(10))),
+        FINISHING(Schedule.every(Duration.ofSeconds(1))),
+        /** Ends its process. */
+        KILLER(Schedule.once());
+
+        @SuppressWarnings("ImmutableEnumChecker") // it is immutable
+        final Schedule schedule;
+
+        Role(Schedule schedule) {
+            this.schedule = schedule;
+        }
+    }
+
+    /** {@code stamp} is the place of its {@link Origin}. */
+    record State(Role role, int stamp) {}
+
+    /**
+     * How a state was made.
+     *
+     * @param token of the attempt; null for an update or a new worker
+     * @param dueAt of the turn; else the same as {@code at}
+     * @param nextCronAt when the next turn is due if the worker follows cron
+     */
+    record Origin(
+            int stamp, @Nullable Origin parent, @Nullable Long token, long at, long dueAt, long nextCronAt) {
+        /** The stamp of the latest state that an update has made; -1 if none has. */
+        int lastUpdate() {
+            return parent == null ? -1 : token == null ? stamp : parent.lastUpdate();
+        }
+
+        boolean follows(Origin other) {
+            return stamp == other.stamp || (parent != null && stamp > other.stamp && parent.follows(other));
+        }
+    }
+
+    private final WorkerSimulation world;
+    private final VirtualTime time;
+    private final List<Origin> origins = new ArrayList<>();
+
+    SimulatedWorkers(WorkerSimulation world) {
+        this.world = world;
+        this.time = world.time;
+    }
+
+    Origin origin(byte[] state) {
+        return origin(CODEC.read(state).state());
+    }
+
+    Origin origin(State state) {
+        return origins.get(state.stamp());
+    }
+
+    State first(Role role) {
+        return state(role, null, null, time.now(), nextCronAt());
+    }
+
+    State updated(State state) {
+        return state(
+                state.role(), origin(state), null, time.now(), origin(state).nextCronAt());
+    }
+
+    private State state(Role role, @Nullable Origin parent, @Nullable Long token, long dueAt, long nextCronAt) {
+        origins.add(new Origin(origins.size(), parent, token, time.now(), dueAt, nextCronAt));
+        return new State(role, origins.size() - 1);
+    }
+
+    private long nextCronAt() {
+        return (time.now() / CRON_MILLIS + 1) * CRON_MILLIS;
+    }
+
+    WorkerKind<State> kind(SimulatedInstance center) {
+        boolean isNewer = center.process.getLeastSignificantBits() % 2 == 0;
+        Worker<State> worker = new Worker<>() {
+            @Override
+            public State turn(State state, Turn turn) throws InterruptedException {
+                time.requireRunning();
+                return center.isAlive ? take(center, state, (RunningTurn<?>) turn) : state;
+            }
+
+            @Override
+            public Schedule schedule(State state) {
+                return isNewer && state.role() == Role.RARE ? RARE_IN_NEWER_VERSION : state.role().schedule;
+            }
+        };
+        return new WorkerKind<>("simulated", () -> worker, CODEC, world.settings);
+    }
+
+    private State take(SimulatedInstance center, State state, RunningTurn<?> turn) throws InterruptedException {
+        world.invariants.began(center, turn, state);
+        boolean misbehaves = world.random.nextBoolean();
+        switch (state.role()) {
+            case SLOW -> time.sleepInterruptibly(world.random.nextInt(4_000));
+            case HANGING -> time.sleepInterruptibly(misbehaves ? 60_000 : 10);
+            case STUCK -> time.sleep(misbehaves ? world.random.nextInt(20_000) : 10);
+            case KILLER -> world.cluster.crash(center);
+            default -> {
+                if (world.random.nextInt(4) == 0) {
+                    time.sleepInterruptibly(world.random.nextInt(400));
+                }
+            }
+        }
+        time.sleepUntil(center::isAwake);
+        boolean isInterrupted = VirtualTime.interrupted() && state.role() != Role.STUCK;
+        boolean fails = misbehaves && (state.role() == Role.FAILING || world.random.nextInt(20) == 0);
+        world.invariants.ended(center, turn, !isInterrupted && !fails);
+        if (isInterrupted) {
+            throw new InterruptedException();
+        } else if (fails) {
+            throw new IllegalStateException("Out of order");
+        } else if (state.role() == Role.FINISHING && world.random.nextInt(4) == 0) {
+            turn.finish();
+        }
+        return state(state.role(), origin(state), turn.token(), turn.dueAt().toEpochMilli(), nextCronAt());
+    }
+}

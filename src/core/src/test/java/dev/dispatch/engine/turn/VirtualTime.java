@@ -1,0 +1,157 @@
+package dev.dispatch.engine.turn;
+
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs events one at a time, and jumps over the time between them. An event may block: it then keeps its thread, and another thread runs
+ * the next events. Times are in milliseconds.
+ */
+final class VirtualTime {
+    static final long START = 1_800_000_000_000L;
+
+    private static final Executor THREADS = Executors.newCachedThreadPool(Carrier::new);
+
+    /** Runs an action, or wakes a blocked thread. */
+    private record Event(
+            long at, long order, Runnable action, @Nullable Semaphore sleeper) {}
+
+    /** A thread whose interrupts happen in virtual time. */
+    private static final class Carrier extends Thread {
+        CompletableFuture<Boolean> interrupt = new CompletableFuture<>();
+
+        Carrier(Runnable task) {
+            super(task, "simulation");
+            setDaemon(true);
+        }
+
+        @Override
+        public void interrupt() {
+            interrupt.complete(true);
+        }
+    }
+
+    private final Queue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+    private final Set<Semaphore> sleepers = new HashSet<>();
+    private final Semaphore ended = new Semaphore(0);
+    private volatile boolean isOver;
+    private @Nullable Throwable failure;
+    private long now = START;
+    private long order;
+
+    long now() {
+        return now;
+    }
+
+    /** Runs events until the script ends or something fails, and returns the failure. */
+    @Nullable
+    Throwable run(Runnable script) {
+        after(0, () -> {
+            script.run();
+            isOver = true;
+        });
+        THREADS.execute(this::dispatch);
+        ended.acquireUninterruptibly();
+        sleepers.forEach(Semaphore::release);
+        return failure;
+    }
+
+    /** Ends the run, also from code whose exceptions the product catches. */
+    void fail(Throwable cause) {
+        if (!isOver) {
+            failure = cause;
+            isOver = true;
+        }
+    }
+
+    void requireRunning() {
+        if (isOver) {
+            throw new CancellationException();
+        }
+    }
+
+    private void dispatch() {
+        while (!isOver) {
+            Event event = events.remove();
+            now = event.at();
+            if (event.sleeper() != null) {
+                sleepers.remove(event.sleeper());
+                event.sleeper().release(); // that thread runs the next events
+                return;
+            }
+            var unused = interrupted(); // a turn whose process or schedule ended may have left one
+            try {
+                event.action().run();
+            } catch (RuntimeException | Error e) {
+                fail(e);
+            }
+        }
+        ended.release();
+    }
+
+    void after(long millis, Runnable action) {
+        if (!isOver) {
+            events.add(new Event(now + millis, order++, action, null));
+        }
+    }
+
+    /** Runs an action as soon as a condition holds, which it checks ten times a second. */
+    void when(BooleanSupplier condition, Runnable action) {
+        if (condition.getAsBoolean()) {
+            action.run();
+        } else {
+            after(100, () -> when(condition, action));
+        }
+    }
+
+    /** Starts something, and blocks until it calls back. */
+    void await(Consumer<Runnable> start) {
+        requireRunning();
+        Semaphore sleeper = new Semaphore(0);
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        var unused = done.thenRun(() -> events.add(new Event(now, order++, () -> {}, sleeper)));
+        sleepers.add(sleeper);
+        start.accept(() -> done.complete(true));
+        THREADS.execute(this::dispatch);
+        sleeper.acquireUninterruptibly();
+        requireRunning();
+    }
+
+    void sleep(long millis) {
+        await(wake -> after(millis, wake));
+    }
+
+    void sleepUntil(BooleanSupplier condition) {
+        if (!condition.getAsBoolean()) {
+            await(wake -> when(condition, wake));
+        }
+    }
+
+    /** Sleeps until the time is over or this thread is interrupted. */
+    void sleepInterruptibly(long millis) {
+        await(wake -> {
+            after(millis, wake);
+            var unused = ((Carrier) Thread.currentThread()).interrupt.thenRun(wake);
+        });
+    }
+
+    /** Replaces {@link Thread#interrupted}. */
+    static boolean interrupted() {
+        Carrier thread = (Carrier) Thread.currentThread();
+        boolean was = thread.interrupt.isDone();
+        thread.interrupt = new CompletableFuture<>();
+        return was;
+    }
+}

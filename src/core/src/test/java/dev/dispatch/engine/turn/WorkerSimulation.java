@@ -1,0 +1,343 @@
+package dev.dispatch.engine.turn;
+
+import static dev.dispatch.engine.turn.WorkerInvariants.task;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterSnapshot;
+import dev.dispatch.engine.roster.WorkerEntries.Exchange;
+import dev.dispatch.engine.roster.WorkerEntries.Result;
+import dev.dispatch.engine.roster.WorkerEntries.Results;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.turn.SimulatedClient.Call;
+import dev.dispatch.engine.turn.SimulatedCluster.Partition;
+import dev.dispatch.engine.turn.SimulatedWorkers.Role;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * Runs the real loops, rosters and clients of an application's workers in virtual time: a minute with faults and calls, then a quiet time.
+ * The seed decides everything. It selects only some of the faults and workers, because a busy neighbour can hide that a worker is stuck.
+ */
+public final class WorkerSimulation {
+    private static final long FAULTS_MILLIS = 60_000;
+    private static final long QUIET_MILLIS = 15_000;
+
+    private enum Fault {
+        BAD_NETWORK,
+        MOVE,
+        CRASH,
+        LEAVE,
+        SHORT_FREEZE,
+        SLOW_STORE,
+        NO_STORE,
+        LONG_FREEZE,
+        SPLIT,
+        FULL_STOP,
+        FULL_CRASH
+    }
+
+    /** Planted to test the invariants. */
+    enum Bug {
+        /** A roster forgets that an attempt runs. */
+        MARK_IS_LOST,
+        /** A result is committed although another attempt has begun since. */
+        COMMIT_WITHOUT_TOKEN
+    }
+
+    final VirtualTime time = new VirtualTime();
+    final SplittableRandom random;
+    final WorkerSettings settings;
+    final SimulatedCluster cluster;
+    final SimulatedStore store = new SimulatedStore(this);
+    final SimulatedWorkers workers = new SimulatedWorkers(this);
+    final WorkerInvariants invariants = new WorkerInvariants(this);
+
+    private final @Nullable Bug planted;
+    private final @Nullable Consumer<String> trace;
+    private final List<Fault> faults;
+    private final List<Role> roles;
+    private final int size;
+    private final List<SimulatedInstance> leavers = new ArrayList<>();
+    private long disturbedUntil;
+
+    /** Whether a split or a stop of all centers is under way. */
+    private boolean isUpset;
+
+    private boolean isStopping;
+    private boolean isQuiet;
+
+    WorkerSimulation(long seed, @Nullable Bug planted, @Nullable Consumer<String> trace) {
+        this.random = new SplittableRandom(seed);
+        this.planted = planted;
+        this.trace = trace;
+        this.faults = some(Fault.values());
+        this.roles = some(Role.values());
+        this.size = any(List.of(3, 3, 5));
+        this.cluster = new SimulatedCluster(this, random.nextInt(2, 5));
+        this.settings = new WorkerSettings(
+                any(List.of(4, 256)),
+                Duration.ofSeconds(5),
+                Duration.ofMillis(500),
+                Duration.ofSeconds(8),
+                DataSize.ofKilobytes(1),
+                false,
+                random.nextInt(4) == 0);
+    }
+
+    /** Runs a schedule, and returns the violation; null if there is none. */
+    public static @Nullable String violation(long seed, @Nullable Consumer<String> trace) {
+        Throwable failure = new WorkerSimulation(seed, null, trace).run();
+        return failure == null || failure instanceof WorkerInvariants.Violation
+                ? failure == null ? null : failure.getMessage()
+                : failure + " at " + Arrays.toString(failure.getStackTrace());
+    }
+
+    @Nullable
+    Throwable run() {
+        Logger logger = (Logger) LoggerFactory.getLogger(getClass().getPackageName());
+        Level level = logger.getLevel();
+        logger.setLevel(Level.ERROR); // turns fail on purpose
+        try {
+            return time.run(this::script);
+        } finally {
+            logger.setLevel(level);
+        }
+    }
+
+    private void script() {
+        log("%s, %s, %s", faults, roles, settings);
+        cluster.coldStart(size);
+        roles.forEach(role -> time.after(0, () -> call(Call.ENLIST, role)));
+        repeat(() -> 1_000, invariants::checkProgress);
+        int callMillis = any(List.of(500, 2_000, 10_000));
+        repeat(() -> random.nextInt(callMillis), () -> call(any(List.of(Call.values())), any(roles)));
+        int faultMillis = any(List.of(1_000, 4_000, 20_000));
+        repeat(() -> random.nextInt(faultMillis), () -> inject(any(faults)));
+        time.sleep(FAULTS_MILLIS);
+        isQuiet = true;
+        disturb(0);
+        time.sleepUntil(
+                () -> time.now() - calmSince() > QUIET_MILLIS && roles.stream().noneMatch(invariants::isCalled));
+        if (random.nextBoolean()) {
+            stopAll();
+        } else {
+            invariants.allEnded(false, calmSince()); // as if all crashed now
+        }
+    }
+
+    private void repeat(Supplier<Integer> millis, Runnable action) {
+        time.after(millis.get(), () -> {
+            repeat(millis, action);
+            action.run();
+        });
+    }
+
+    /** One call for a name at a time, so that its answer tells what the worker must be like. */
+    private void call(Call call, Role role) {
+        if (!isQuiet
+                && !isStopping
+                && !invariants.isCalled(role)
+                && !cluster.active().isEmpty()) {
+            new SimulatedClient(this, any(cluster.active())).call(call, role);
+        }
+    }
+
+    private void inject(Fault fault) {
+        if (isQuiet || isStopping || cluster.active().isEmpty()) {
+            return;
+        }
+        SimulatedInstance center = any(cluster.active());
+        switch (fault) {
+            case BAD_NETWORK -> {} // lasts until the quiet time
+            case MOVE -> cluster.move(any(center.side.partitions), center);
+            case CRASH -> {
+                disturb(SimulatedCluster.DETECTION_MILLIS);
+                cluster.crash(center);
+            }
+            case LEAVE -> {
+                cluster.join(center.side);
+                leave(center);
+            }
+            case SHORT_FREEZE ->
+                freeze(center, random.nextInt(SimulatedCluster.DETECTION_MILLIS), random.nextInt(2) * 200);
+            case SLOW_STORE -> store.slowUntil = disturb(random.nextInt(10_000) + 2_000) - 2_000;
+            case NO_STORE -> store.awayUntil = Math.max(store.awayUntil, disturb(random.nextInt(10_000)));
+            case LONG_FREEZE, SPLIT, FULL_STOP, FULL_CRASH -> {
+                if (!isUpset && cluster.active().size() == cluster.main.centers.size() && isLoaded()) {
+                    upset(fault, center);
+                }
+            }
+        }
+    }
+
+    private boolean isLoaded() {
+        return cluster.main.partitions.stream().allMatch(partition -> partition.backup.getValue() != null);
+    }
+
+    private void upset(Fault fault, SimulatedInstance center) {
+        long calmSince = calmSince();
+        isUpset = true;
+        if (fault == Fault.FULL_CRASH) {
+            cluster.crashAll();
+            invariants.allEnded(false, calmSince);
+            cluster.coldStart(size);
+        } else if (fault == Fault.FULL_STOP) {
+            stopAll();
+            cluster.coldStart(size);
+        } else {
+            int millis = random.nextInt(15_000);
+            if (fault == Fault.LONG_FREEZE) {
+                freeze(center, SimulatedCluster.DETECTION_MILLIS + random.nextInt(millis + 1), 5_000);
+            }
+            cluster.split(
+                    fault == Fault.SPLIT ? List.copyOf(cluster.main.centers.subList(0, size / 2)) : List.of(center));
+            time.sleep(millis);
+            for (int events = random.nextInt(20); events > 0; events--) { // so that much is under way in the merge
+                time.after(random.nextInt(1_000), () -> call(any(List.of(Call.values())), any(roles)));
+                time.after(random.nextInt(1_000), () -> inject(Fault.MOVE));
+            }
+            time.sleep(1_000);
+            cluster.heal(Objects.requireNonNull(cluster.smaller));
+        }
+        isUpset = false;
+        disturb(0);
+    }
+
+    private void freeze(SimulatedInstance center, int millis, int suspendedMillis) {
+        log("%s freezes for %d ms", center, millis);
+        center.frozenUntil = disturb(millis);
+        center.suspendedUntil = suspendedMillis == 0 ? 0 : center.frozenUntil + suspendedMillis;
+    }
+
+    private void leave(SimulatedInstance center) {
+        leavers.add(center);
+        center.leave();
+        disturb(0);
+    }
+
+    /** Stops all centers within a second, once calls have ended and the store is up. */
+    private void stopAll() {
+        isStopping = true;
+        time.sleepUntil(() -> time.now() >= disturbedUntil
+                && isLoaded()
+                && roles.stream().noneMatch(invariants::isCalled)
+                && cluster.active().size() == cluster.main.centers.size());
+        int crashes = cluster.crashes;
+        isUpset = true;
+        while (!cluster.main.centers.isEmpty()) {
+            for (SimulatedInstance center : cluster.active()) {
+                center.after(random.nextInt(1_000), () -> leave(center));
+            }
+            time.sleep(1_000);
+        }
+        invariants.allEnded(crashes == cluster.crashes, time.now());
+        isStopping = false;
+    }
+
+    private long disturb(long millis) {
+        disturbedUntil = Math.max(disturbedUntil, time.now() + millis);
+        return time.now() + millis;
+    }
+
+    /** When the last injected fault ended that may delay turns. What workers do is no such fault. */
+    long calmSince() {
+        return isUpset || leavers.stream().anyMatch(center -> center.isAlive) ? time.now() : disturbedUntil;
+    }
+
+    boolean hasDrained(UUID process) {
+        return leavers.stream().anyMatch(center -> center.process.equals(process) && center.hasDrained);
+    }
+
+    int latency() {
+        return random.nextInt(hasBadNetwork() && random.nextInt(30) == 0 ? 500 : 4);
+    }
+
+    boolean losesMessage() {
+        return hasBadNetwork() && random.nextInt(40) == 0;
+    }
+
+    private boolean hasBadNetwork() {
+        return !isQuiet && faults.contains(Fault.BAD_NETWORK);
+    }
+
+    int key(String name) {
+        return Role.valueOf(name).ordinal() % cluster.main.partitions.size();
+    }
+
+    UUID newId() {
+        return new UUID(random.nextLong(), random.nextLong());
+    }
+
+    <T> T any(List<T> all) {
+        return all.get(random.nextInt(all.size()));
+    }
+
+    private <T> List<T> some(T[] all) {
+        T certain = any(List.of(all));
+        int percent = any(List.of(15, 40, 80));
+        return Stream.of(all)
+                .filter(each -> each.equals(certain) || random.nextInt(100) < percent)
+                .toList();
+    }
+
+    /** Adds a line to the trace. An argument that takes time to compute is a {@link Supplier}. */
+    @SuppressWarnings("AnnotateFormatMethod")
+    void log(String format, Object... arguments) {
+        if (trace != null) {
+            Object[] values = Stream.of(arguments)
+                    .map(each -> each instanceof Supplier<?> late ? late.get() : each)
+                    .toArray();
+            trace.accept("%,7d  %s".formatted(time.now() - VirtualTime.START, format.formatted(values)));
+        }
+    }
+
+    /** Plants the bug, if there is one, when an exchange arrives. */
+    Exchange tamper(Exchange exchange, Partition partition) {
+        Roster roster = partition.owner.getValue();
+        if (planted == null || roster == null) {
+            return exchange;
+        }
+        if (planted == Bug.MARK_IS_LOST) {
+            if (partition.unreplicated.isEmpty() && random.nextInt(20) == 0) {
+                partition.owner.setValue(withoutMarks(roster));
+                partition.backup.setValue(withoutMarks(roster));
+            }
+            return exchange;
+        }
+        List<Result> results = new ArrayList<>();
+        exchange.results().forEach(result -> {
+            WorkerSnapshot worker = roster.find(result.name());
+            WorkerEntry.Attempt present = worker == null ? null : task(worker).attempt();
+            long token = present == null ? result.token() : present.token();
+            results.add(new Result(
+                    result.name(), token, result.state(), result.next(), result.failure(), result.outcome(), 0));
+        });
+        return new Exchange(
+                exchange.here(),
+                exchange.process(),
+                exchange.request(),
+                exchange.firstToken(),
+                Results.of(results),
+                exchange.running());
+    }
+
+    private static Roster withoutMarks(Roster roster) {
+        RosterSnapshot all = roster.snapshot();
+        Arrays.asList(Objects.requireNonNull(all.tasks()).states()).replaceAll(SimulatedStore::withoutAttempt);
+        return Roster.of(WorkerEntry.TYPE, all);
+    }
+}

@@ -1,0 +1,231 @@
+package dev.dispatch.testing;
+
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.contentOf;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.test.util.TestSocketUtils;
+import org.springframework.util.FileSystemUtils;
+import org.springframework.util.function.ThrowingSupplier;
+
+/**
+ * A real PostgreSQL as a process on loopback, from Debian's package {@code postgresql}, in a temporary folder. The first test that
+ * needs it starts it; it ends with the JVM.
+ */
+public final class PostgresqlServer {
+    public static final String USER = "dispatch";
+    public static final String PASSWORD = "sesame";
+
+    private static final Path INSTALLED = Path.of("/usr/lib/postgresql");
+    private static final Path POOLER = Path.of("/usr/sbin/pgbouncer");
+    private static final AtomicInteger DATABASES = new AtomicInteger();
+    private static final boolean ROOT = System.getProperty("user.name").equals("root");
+    private static final int TIMEOUT_SECONDS = 60;
+
+    private final Path binaries = binaries();
+    private final Path folder = Files.createTempDirectory("postgresql");
+    private final Path data = folder.resolve("data");
+    private final int port = TestSocketUtils.findAvailableTcpPort();
+
+    private PostgresqlServer() throws IOException {
+        Path password = Files.writeString(folder.resolve("password"), PASSWORD);
+        if (ROOT) {
+            // PostgreSQL refuses to run as root; the package has made this user
+            run(List.of("chown", "-R", "postgres", folder.toString()));
+        }
+        run(command(
+                "initdb",
+                "--auth=scram-sha-256",
+                "--username=" + USER,
+                "--pwfile=" + password,
+                "--encoding=UTF8",
+                "--locale=C.UTF-8"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
+        start();
+    }
+
+    /** The server of this JVM. Tests are skipped if PostgreSQL is not installed. */
+    public static PostgresqlServer shared() {
+        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
+        return Shared.SERVER;
+    }
+
+    /**
+     * Starts another server, which accepts only TLS, with a self-signed certificate. Clients must show the same one, except in the
+     * database {@code postgres}.
+     */
+    public static PostgresqlServer withTls(Path certificate, Path key) throws IOException {
+        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
+        PostgresqlServer server = new PostgresqlServer();
+        server.stop();
+        // A copy of this file has the owner and the permissions that the server demands of its key
+        server.run(List.of("cp", "-p", server.data + "/PG_VERSION", server.data + "/server.key"));
+        Files.write(server.data.resolve("server.key"), Files.readAllBytes(key));
+        Files.write(server.data.resolve("server.crt"), Files.readAllBytes(certificate));
+        Files.writeString(server.data.resolve("postgresql.auto.conf"), "ssl = on\nssl_ca_file = 'server.crt'\n");
+        Files.writeString(server.data.resolve("pg_hba.conf"), """
+                hostssl postgres all 127.0.0.1/32 scram-sha-256
+                hostssl all all 127.0.0.1/32 scram-sha-256 clientcert=verify-ca
+                """);
+        server.start();
+        return server;
+    }
+
+    private static final class Shared {
+        static final PostgresqlServer SERVER =
+                ThrowingSupplier.of(PostgresqlServer::new).get();
+    }
+
+    /** Creates an empty database and returns its URL. */
+    public String createDatabase() {
+        return createDatabase("UTF8");
+    }
+
+    public String createDatabase(String encoding) {
+        String name = "test" + DATABASES.incrementAndGet();
+        execute(
+                url("postgres"),
+                "CREATE DATABASE %s ENCODING '%s' LOCALE 'C' TEMPLATE template0".formatted(name, encoding));
+        return url(name);
+    }
+
+    /**
+     * Starts PgBouncer in front of a database, from Debian's package {@code pgbouncer}, and returns its URL. Each transaction gets any of
+     * two sessions. Tests are skipped if it is not installed. It ends with the JVM.
+     */
+    public String pool(String url) throws IOException {
+        assumeTrue(Files.exists(POOLER), "needs Debian's package pgbouncer");
+        String database = url.substring(url.lastIndexOf('/') + 1);
+        int poolerPort = TestSocketUtils.findAvailableTcpPort();
+        Path settings = Files.writeString(
+                folder.resolve("pooler.ini"), """
+                [databases]
+                %s = host=127.0.0.1 port=%d user=%s password=%s
+                [pgbouncer]
+                listen_addr = 127.0.0.1
+                listen_port = %d
+                unix_socket_dir =
+                auth_type = any
+                pool_mode = transaction
+                default_pool_size = 2
+                """.formatted(database, port, USER, PASSWORD, poolerPort));
+        Process process = new ProcessBuilder(asUser(POOLER.toString(), "-q", settings.toString()))
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("pooler.log").toFile())
+                .start();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+        return "jdbc:postgresql://127.0.0.1:%d/%s".formatted(poolerPort, database);
+    }
+
+    public static void execute(String url, String sql) {
+        new JdbcTemplate(new DriverManagerDataSource(url, USER, PASSWORD)).execute(sql);
+    }
+
+    /** All that the server has logged. */
+    public String log() {
+        return contentOf(folder.resolve("log").toFile());
+    }
+
+    public String url(String database) {
+        return "jdbc:postgresql://127.0.0.1:%d/%s".formatted(port, database);
+    }
+
+    /** Starts it, or continues it after a signal. */
+    public void start() {
+        if (Files.exists(data.resolve("postmaster.pid"))) {
+            signal("CONT");
+            return;
+        }
+        String options = "-c listen_addresses=127.0.0.1 -c fsync=off -c unix_socket_directories=%s -p %d"
+                .formatted(folder, port);
+        run(command("pg_ctl", "start", "-w", "-l", folder.resolve("log").toString(), "-o", options));
+    }
+
+    /** Ends all connections at once. */
+    public void stop() {
+        run(command("pg_ctl", "stop", "-m", "immediate", "-w"));
+    }
+
+    /** Sends a signal to all its processes. */
+    public void signal(String signal) {
+        ProcessHandle server = ProcessHandle.of(pid()).orElseThrow();
+        List<String> kill = new ArrayList<>(List.of("kill", "-" + signal));
+        Stream.concat(Stream.of(server), server.descendants()).forEach(process -> kill.add("" + process.pid()));
+        run(kill);
+    }
+
+    /** Ends it as a failure of its machine would. Its other processes end with the first one. */
+    public void kill() throws IOException {
+        run(List.of("kill", "-KILL", "" + pid()));
+        // a process that is not waited for seems to be running
+        Files.delete(data.resolve("postmaster.pid"));
+        Files.delete(folder.resolve(".s.PGSQL.%d.lock".formatted(port)));
+    }
+
+    private long pid() {
+        Stream<String> lines =
+                contentOf(data.resolve("postmaster.pid").toFile()).lines();
+        return Long.parseLong(lines.findFirst().orElseThrow());
+    }
+
+    private void delete() {
+        stop();
+        FileSystemUtils.deleteRecursively(folder.toFile());
+    }
+
+    private List<String> command(String program, String... arguments) {
+        List<String> command = asUser(binaries.resolve(program).toString(), "-D", data.toString());
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private static List<String> asUser(String... command) {
+        List<String> words = new ArrayList<>();
+        if (ROOT) {
+            words.addAll(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups"));
+        }
+        words.addAll(List.of(command));
+        return words;
+    }
+
+    private void run(List<String> command) {
+        File output = folder.resolve("output").toFile();
+        try {
+            Process process = new ProcessBuilder(command)
+                    .directory(folder.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(output)
+                    .start();
+            if (!process.waitFor(TIMEOUT_SECONDS, SECONDS) || process.exitValue() != 0) {
+                process.destroyForcibly();
+                throw new IllegalStateException(command + " failed: " + Files.readString(output.toPath()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Of the newest version; Debian keeps them off the {@code PATH}. */
+    private static Path binaries() throws IOException {
+        try (Stream<Path> versions = Files.list(INSTALLED)) {
+            return versions.max(Comparator.comparingInt(
+                            version -> Integer.parseInt(version.getFileName().toString())))
+                    .orElseThrow()
+                    .resolve("bin");
+        }
+    }
+}

@@ -1,8 +1,0 @@
-package dev.dispatch.cluster;
-
-/** A center cannot be drained. The message is for users, and says what to do. */
-public class DrainRefusedException extends RuntimeException {
-    DrainRefusedException(String message) {
-        super(message);
-    }
-}

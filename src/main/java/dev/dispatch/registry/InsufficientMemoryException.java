@@ -1,8 +1,0 @@
-package dev.dispatch.registry;
-
-/** Workers do not fit into the memory of the cluster. Nothing was changed; the message says how much would fit. */
-public class InsufficientMemoryException extends RegistryUnavailableException {
-    InsufficientMemoryException(String message) {
-        super(message, null);
-    }
-}

@@ -1,7 +1,0 @@
-package dev.dispatch.registry;
-
-import dev.dispatch.roster.WorkerSnapshot;
-import java.util.UUID;
-
-/** A worker, with the id and the city of the center where it lives now. */
-public record LocatedWorker(WorkerSnapshot worker, UUID centerId, String center) {}

@@ -1,5 +1,0 @@
-/** Superheroes, the first kind of workers: their state, the rules of their turns, and their names. */
-@NullMarked
-package dev.dispatch.superhero;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.dispatch.store;
-
-import org.jspecify.annotations.NullMarked;
