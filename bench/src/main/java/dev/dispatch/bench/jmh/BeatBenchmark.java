@@ -2,7 +2,7 @@ package dev.dispatch.bench.jmh;
 
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.TurnReport;
+import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
 import java.time.Duration;

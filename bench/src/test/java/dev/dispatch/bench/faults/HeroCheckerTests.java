@@ -3,7 +3,7 @@ package dev.dispatch.bench.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.TurnRandom;
+import dev.dispatch.center.replay.TurnRandom;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Turn;

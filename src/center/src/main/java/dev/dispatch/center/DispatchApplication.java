@@ -1,6 +1,7 @@
 package dev.dispatch.center;
 
 import ch.qos.logback.classic.LoggerContext;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.DispatchProperties;
 import java.util.List;
 import java.util.Locale;
@@ -15,14 +16,8 @@ import org.springframework.context.ApplicationListener;
 
 /** Starts one dispatch center. */
 @SpringBootApplication(
-        scanBasePackages = {
-            "dev.dispatch.center",
-            "dev.dispatch.engine.cluster",
-            "dev.dispatch.engine.registry",
-            "dev.dispatch.engine.settings",
-            "dev.dispatch.engine.store"
-        })
-@EnableConfigurationProperties(DispatchProperties.class)
+        scanBasePackages = {"dev.dispatch.center", "dev.dispatch.engine.cluster", "dev.dispatch.engine.store"})
+@EnableConfigurationProperties({DispatchProperties.class, CenterProperties.class})
 public class DispatchApplication {
     private static final String PARALLELISM = "java.util.concurrent.ForkJoinPool.common.parallelism";
     // In the root of the jar, our settings would be those of each application that depends on it

@@ -2,13 +2,9 @@ package dev.dispatch.registry;
 
 import org.jspecify.annotations.Nullable;
 
-/** The cluster cannot answer now. The message says why, and whether the command may have been executed. */
+/** The name under which {@code dev.dispatch.worker.WorkersUnavailableException} was released; a catch of either gets the same. */
 public class RegistryUnavailableException extends RuntimeException {
     public RegistryUnavailableException(String message, @Nullable Throwable cause) {
         super(message, cause);
-    }
-
-    public static RegistryUnavailableException leaving(Exception cause) {
-        return new RegistryUnavailableException("This center is leaving; use another one", cause);
     }
 }

@@ -1,6 +1,5 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.registry.RegistryUnavailableException;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -11,7 +10,7 @@ import java.util.stream.Stream;
  * Enlists, finds and steers the workers of one kind, from any instance. Inject it by the type of the state, as in {@code Workers<Site>}; if
  * several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
- * <p>Names have 1 to 64 characters. Every method can throw a {@link RegistryUnavailableException} if the other instances do not answer
+ * <p>Names have 1 to 64 characters. Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer
  * within ten seconds, if this instance is stopping, or if new states do not fit into the heaps. When a method returns, its change survives
  * the loss of one of several instances, and with a store a graceful stop of all.
  *

@@ -8,12 +8,12 @@ import static dev.dispatch.center.feed.FeedEvent.Type.CENTER_RESUMED;
 import static dev.dispatch.center.feed.FeedEvent.Type.REHOMED;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.registry.HeroEvent;
+import dev.dispatch.center.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.engine.cluster.InstanceEvent;
-import dev.dispatch.engine.cluster.Takeover;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.registry.HeroEvent;
-import dev.dispatch.engine.registry.HeroEvent.Fallen.Fall;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -72,32 +72,32 @@ public class EventFeed {
     }
 
     @EventListener
-    void on(InstanceEvent.CenterJoined event) {
+    void on(InstanceEvent.Joined event) {
         add(FeedEvent.Type.CENTER_JOINED, event.city() + " joined", null, event.city());
     }
 
     @EventListener
-    void on(InstanceEvent.CenterRejoined event) {
+    void on(InstanceEvent.Rejoined event) {
         add(FeedEvent.Type.CENTER_JOINED, event.city() + " rejoined after a split", null, event.city());
     }
 
     @EventListener
-    void on(InstanceEvent.CenterLeft event) {
+    void on(InstanceEvent.Left event) {
         add(FeedEvent.Type.CENTER_LEFT, event.city() + " left", null, event.city());
     }
 
     @EventListener
-    void on(InstanceEvent.CenterLost event) {
+    void on(InstanceEvent.Lost event) {
         add(FeedEvent.Type.CENTER_LOST, event.city() + " was lost", null, event.city());
     }
 
     @EventListener
-    void on(InstanceEvent.CenterDrained event) {
+    void on(InstanceEvent.Drained event) {
         add(CENTER_DRAINED, event.city() + " was drained", null, event.city());
     }
 
     @EventListener
-    void on(InstanceEvent.CenterResumed event) {
+    void on(InstanceEvent.Resumed event) {
         add(CENTER_RESUMED, event.city() + " takes superheroes again", null, event.city());
     }
 

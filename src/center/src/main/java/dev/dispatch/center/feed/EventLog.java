@@ -4,7 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.ringbuffer.OverflowPolicy;
 import com.hazelcast.ringbuffer.ReadResultSet;
 import com.hazelcast.ringbuffer.Ringbuffer;
-import dev.dispatch.engine.cluster.BackgroundQuery;
+import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.engine.cluster.TaskFailures;
 import java.time.Duration;
 import java.util.ArrayDeque;

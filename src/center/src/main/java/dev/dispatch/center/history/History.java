@@ -4,9 +4,9 @@ import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
-import dev.dispatch.engine.cluster.BackgroundQuery;
-import dev.dispatch.engine.cluster.CenterReport;
-import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.center.cluster.BackgroundQuery;
+import dev.dispatch.center.cluster.CenterReport;
+import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.engine.cluster.TaskFailures;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -38,7 +38,7 @@ public class History {
     /** One entry for each city and window. */
     private final IMap<String, Sample> samples;
 
-    private final LocalInstance center;
+    private final LocalCenter center;
     private final InstantSource clock;
     private final BackgroundQuery<Timeline> query;
     private volatile Timeline cached = new Timeline(0, new TreeMap<>());
@@ -48,7 +48,7 @@ public class History {
 
     private long lateMillis;
 
-    History(HazelcastInstance hazelcast, LocalInstance center, InstantSource clock, TaskFailures failures) {
+    History(HazelcastInstance hazelcast, LocalCenter center, InstantSource clock, TaskFailures failures) {
         this.samples = hazelcast.getMap(MAP);
         this.center = center;
         this.clock = clock;

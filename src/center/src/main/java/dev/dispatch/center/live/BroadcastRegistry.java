@@ -3,7 +3,7 @@ package dev.dispatch.center.live;
 import dev.dispatch.center.web.console.Section;
 import dev.dispatch.center.web.console.Sections;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -190,7 +190,7 @@ class BroadcastRegistry implements ChannelInterceptor {
         Section section = broadcast.section();
         try {
             broadcast.refresh(() -> sections.model(section), model -> sections.render(section, model));
-        } catch (RegistryUnavailableException e) {
+        } catch (WorkersUnavailableException e) {
             log.debug("Cannot refresh {}; retrying", section.topic(), e);
         }
     }

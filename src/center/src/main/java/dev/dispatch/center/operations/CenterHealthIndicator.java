@@ -1,9 +1,10 @@
 package dev.dispatch.center.operations;
 
+import dev.dispatch.center.cluster.BackupSafety;
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.engine.cluster.AloneCheck;
-import dev.dispatch.engine.cluster.BackupSafety;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -26,7 +27,7 @@ import org.springframework.stereotype.Component;
  */
 @Component
 class CenterHealthIndicator extends AbstractHealthIndicator {
-    private final Instances centers;
+    private final Centers centers;
     private final Rosters rosters;
     private final StoreStatus store;
     private final BackupSafety backups;
@@ -34,7 +35,7 @@ class CenterHealthIndicator extends AbstractHealthIndicator {
     private final Cluster cluster;
 
     CenterHealthIndicator(
-            Instances centers,
+            Centers centers,
             Rosters rosters,
             StoreStatus store,
             BackupSafety backups,
@@ -51,10 +52,10 @@ class CenterHealthIndicator extends AbstractHealthIndicator {
 
     @Override
     protected void doHealthCheck(Health.Builder builder) {
-        LocalInstance self = centers.self();
-        List<Instance> all = centers.all();
+        LocalInstance self = centers.instances().self();
+        List<Center> all = centers.all();
         boolean active = all.stream().anyMatch(center -> center.self() && center.state() != Instance.State.LEAVING);
-        boolean enough = centers.areEnough();
+        boolean enough = centers.instances().areEnough();
         boolean reachable = self.hasAddress();
         boolean loaded = rosters.wereLoaded();
         boolean rebalanced = active && backups.wereBackupsSafe();

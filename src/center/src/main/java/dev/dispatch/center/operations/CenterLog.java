@@ -1,10 +1,10 @@
 package dev.dispatch.center.operations;
 
+import dev.dispatch.center.cluster.LocalCenter;
+import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.superhero.CountFormat;
-import dev.dispatch.engine.cluster.InstanceEvent.CenterLeft;
-import dev.dispatch.engine.cluster.InstanceEvent.CenterLost;
-import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.cluster.Takeover;
+import dev.dispatch.engine.cluster.InstanceEvent.Left;
+import dev.dispatch.engine.cluster.InstanceEvent.Lost;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,7 +15,7 @@ import org.springframework.stereotype.Component;
 
 /** Logs the lifecycle of this center. Only one center of the cluster logs that another one left or was lost. */
 @Component
-record CenterLog(LocalInstance center) {
+record CenterLog(LocalCenter center) {
     private static final Logger log = LoggerFactory.getLogger(CenterLog.class);
 
     @EventListener(ApplicationReadyEvent.class)
@@ -36,12 +36,12 @@ record CenterLog(LocalInstance center) {
     }
 
     @EventListener
-    void log(CenterLeft event) {
+    void log(Left event) {
         log.info("{} left the cluster; its superheroes have moved to the other centers", event.city());
     }
 
     @EventListener
-    void log(CenterLost event) {
+    void log(Lost event) {
         log.warn("Lost {}; the other centers take over its superheroes", event.city());
     }
 

@@ -1,8 +1,8 @@
 package dev.dispatch.center.operations;
 
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.engine.cluster.DrainRefusedException;
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,21 +19,21 @@ import org.springframework.stereotype.Component;
 /** Lists, drains, resumes and shuts down centers, for operators. */
 @Component
 @WebEndpoint(id = "centers")
-record CentersEndpoint(Instances centers) {
+record CentersEndpoint(Centers centers) {
     @ReadOperation
-    List<Instance> all() {
+    List<Center> all() {
         return centers.all();
     }
 
     /** Starts the action {@code drain} or {@code resume}, and does not wait for it. */
     @WriteOperation
     WebEndpointResponse<Map<String, String>> steer(@Selector UUID id, @Selector String action) {
-        Instance center = centers.find(id).orElse(null);
+        Center center = centers.find(id).orElse(null);
         if (center == null || !Set.of("drain", "resume").contains(action)) {
             return new WebEndpointResponse<>(HttpStatus.NOT_FOUND.value());
         }
         try {
-            centers.setDrained(center, action.equals("drain"));
+            centers.instances().setDrained(center, action.equals("drain"));
             return new WebEndpointResponse<>(HttpStatus.ACCEPTED.value());
         } catch (DrainRefusedException e) {
             return new WebEndpointResponse<>(
@@ -44,7 +44,7 @@ record CentersEndpoint(Instances centers) {
     /** Starts a graceful shutdown and does not wait for it. */
     @DeleteOperation
     WebEndpointResponse<Void> shutDown(@Selector UUID id) {
-        HttpStatus status = centers.shutDown(id) ? HttpStatus.ACCEPTED : HttpStatus.NOT_FOUND;
+        HttpStatus status = centers.instances().shutDown(id) ? HttpStatus.ACCEPTED : HttpStatus.NOT_FOUND;
         return new WebEndpointResponse<>(status.value());
     }
 }

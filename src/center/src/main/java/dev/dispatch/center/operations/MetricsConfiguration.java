@@ -1,13 +1,13 @@
 package dev.dispatch.center.operations;
 
 import dev.dispatch.center.UnreadLog;
+import dev.dispatch.center.cluster.BackupSafety;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.center.patrol.PatrolMetrics;
+import dev.dispatch.center.replay.TurnReport.Lateness;
 import dev.dispatch.engine.cluster.AloneCheck;
-import dev.dispatch.engine.cluster.BackupSafety;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.roster.TurnReport.Lateness;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -26,7 +26,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class MetricsConfiguration {
     @Bean
-    MeterBinder centerMetrics(Instances centers, BackupSafety backups, AloneCheck alone) {
+    MeterBinder centerMetrics(Centers centers, BackupSafety backups, AloneCheck alone) {
         return registry -> {
             Gauge.builder("dispatch.center", () -> 1)
                     .description("Always 1; the tag is the city of this center")
@@ -38,7 +38,9 @@ class MetricsConfiguration {
             Gauge.builder("dispatch.center.alone", () -> alone.warning() == null ? 0 : 1)
                     .description("1 if this center expects others and finds none, else 0")
                     .register(registry);
-            Gauge.builder("dispatch.center.drained", () -> centers.self().state() == Instance.State.DRAINED ? 1 : 0)
+            Gauge.builder(
+                            "dispatch.center.drained",
+                            () -> centers.instances().self().state() == Instance.State.DRAINED ? 1 : 0)
                     .description("1 if this center is drained, else 0")
                     .register(registry);
             Gauge.builder("dispatch.backups.safe", () -> backups.areBackupsSafe() ? 1 : 0)
@@ -53,7 +55,7 @@ class MetricsConfiguration {
 
     /** Adds the identity of this center to {@code /actuator/info}. */
     @Bean
-    InfoContributor centerInfo(LocalInstance self) {
+    InfoContributor centerInfo(LocalCenter self) {
         return info -> info.withDetail(
                 "center",
                 Map.of("id", self.id(), "city", self.city(), "url", self.url(), "startedAt", self.startedAt()));

@@ -1,9 +1,9 @@
 package dev.dispatch.center.operations;
 
+import dev.dispatch.center.settings.CenterTerms;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.engine.settings.StartRefusedException;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,7 @@ class StartFailureReporter implements SpringBootExceptionReporter {
             return null;
         }
         if (failure instanceof InvalidSettingsException invalid) {
-            return invalid.describe(StartFailureReporter::variable);
+            return invalid.describe(CenterTerms::variable);
         }
         if (failure instanceof StartRefusedException) {
             return failure.getMessage();
@@ -58,14 +58,5 @@ class StartFailureReporter implements SpringBootExceptionReporter {
             return reason(InvalidSettingsException.of(invalid));
         }
         return reason(failure.getCause());
-    }
-
-    private static String variable(String setting) {
-        return switch (setting) {
-            case "dispatch.city" -> "CITY_NAME";
-            case "dispatch.port" -> "PORT";
-            case "dispatch.store.type" -> "DISPATCH_STORE";
-            default -> setting.replaceAll("\\[.*", "").replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
-        };
     }
 }

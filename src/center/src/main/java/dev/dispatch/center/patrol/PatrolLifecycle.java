@@ -1,10 +1,11 @@
 package dev.dispatch.center.patrol;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.registry.PlannedTerminations;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.cluster.FreezeDetector;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.LifecyclePhase;
-import dev.dispatch.engine.registry.PlannedTerminations;
 import dev.dispatch.engine.settings.DispatchProperties;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,16 +35,17 @@ class PatrolLifecycle implements SmartLifecycle {
             PatrolLoop loop,
             PlannedTerminations terminations,
             DispatchProperties properties,
+            CenterProperties settings,
             TaskFailures failures) {
         this.hazelcast = hazelcast;
         this.loop = loop;
         this.terminations = terminations;
         this.failures = failures;
         this.freezeDetector = new FreezeDetector(properties.cluster().failureDetection());
-        this.beat = properties.patrol().beat();
+        this.beat = settings.patrol().beat();
         // twice in a turn interval, so that the first turn of a new hero is not late
         this.sweep = Duration.ofMillis(
-                Math.min(1_000, Math.max(20, properties.hero().turnInterval().toMillis() / 2)));
+                Math.min(1_000, Math.max(20, settings.hero().turnInterval().toMillis() / 2)));
         tasks.setPoolSize(4); // a slow task delays no other
         tasks.setThreadNamePrefix("patrol-");
     }
@@ -78,7 +80,7 @@ class PatrolLifecycle implements SmartLifecycle {
 
     @Override
     public int getPhase() {
-        return LifecyclePhase.PATROL;
+        return LifecyclePhase.TURNS;
     }
 
     private void beat(BooleanSupplier isSuspended) {

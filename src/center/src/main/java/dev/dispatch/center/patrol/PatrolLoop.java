@@ -1,16 +1,18 @@
 package dev.dispatch.center.patrol;
 
-import dev.dispatch.engine.cluster.CenterReport;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Takeover;
+import dev.dispatch.center.cluster.CenterReport;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.registry.HeroCommand;
+import dev.dispatch.center.registry.HeroEvent.Fallen;
+import dev.dispatch.center.registry.HeroEvent.Fallen.Fall;
+import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.replay.TurnReport;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.registry.HeroEvent.Fallen;
-import dev.dispatch.engine.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.TurnReport;
-import dev.dispatch.engine.settings.DispatchProperties;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,7 +46,8 @@ class PatrolLoop {
     private static final Duration TAKEOVER_QUIET = Duration.ofSeconds(1);
 
     private final Rosters rosters;
-    private final Instances centers;
+    private final Kind<?> kind;
+    private final Centers centers;
     private final InstantSource clock;
     private final Duration beat;
     private final ApplicationEventPublisher events;
@@ -61,13 +64,15 @@ class PatrolLoop {
 
     PatrolLoop(
             Rosters rosters,
-            Instances centers,
+            Kind<?> kind,
+            Centers centers,
             InstantSource clusterClock,
-            DispatchProperties properties,
+            CenterProperties properties,
             ApplicationEventPublisher events,
             PatrolMetrics metrics,
             TaskFailures failures) {
         this.rosters = rosters;
+        this.kind = kind;
         this.centers = centers;
         this.clock = clusterClock;
         this.beat = properties.patrol().beat();
@@ -81,7 +86,7 @@ class PatrolLoop {
 
     /** Sends one beat to the due rosters and to those that are new on this center. Does not block. */
     void beat() {
-        if (!centers.areEnough() || inFlight.get() >= MAX_IN_FLIGHT) {
+        if (!centers.instances().areEnough() || inFlight.get() >= MAX_IN_FLIGHT) {
             return;
         }
         long now = clock.millis();
@@ -89,16 +94,18 @@ class PatrolLoop {
         DueRosters.Beat due = dueRosters.takeDue(rosters.own(), now, now + beat.toMillis() * 98 / 100);
         Placement here = new Placement(centers.self().id(), centers.self().city(), Instant.ofEpochMilli(now));
         if (!due.newKeys().isEmpty()) {
-            send(due, due.newKeys(), here, centers.membershipView());
+            send(due, due.newKeys(), here, centers.instances().membershipView());
         }
         if (!due.knownKeys().isEmpty()) {
             send(due, due.knownKeys(), here, null);
         }
     }
 
+    /** Backups follow asynchronously, so that a slow one does not delay the next turns. Rosters that have moved away do not answer. */
     private void send(DueRosters.Beat due, Set<Integer> keys, Placement here, @Nullable MembershipView members) {
         long start = System.nanoTime();
-        CompletionStage<Map<Integer, TurnReport>> answer = rosters.takeTurns(keys, here, members);
+        CompletionStage<Map<Integer, TurnReport>> answer = rosters.submit(
+                keys, new HeroCommand.Beat(new HeroCommand.TakeTurns(here, members, kind, !rosters.areStored())));
         inFlight.incrementAndGet(); // only now: a call that throws has no answer
         answer.whenComplete((reports, failure) -> {
             try {

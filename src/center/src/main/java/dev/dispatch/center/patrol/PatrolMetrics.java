@@ -1,12 +1,12 @@
 package dev.dispatch.center.patrol;
 
-import dev.dispatch.engine.cluster.CenterReport;
-import dev.dispatch.engine.cluster.RollingRate;
-import dev.dispatch.engine.cluster.Takeover;
-import dev.dispatch.engine.roster.Kind;
+import dev.dispatch.center.cluster.CenterReport;
+import dev.dispatch.center.cluster.RollingRate;
+import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.replay.TurnReport;
+import dev.dispatch.center.replay.TurnReport.Lateness;
 import dev.dispatch.engine.roster.Placement.Reason;
-import dev.dispatch.engine.roster.TurnReport;
-import dev.dispatch.engine.roster.TurnReport.Lateness;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;

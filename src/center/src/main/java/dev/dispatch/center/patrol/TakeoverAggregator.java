@@ -1,10 +1,10 @@
 package dev.dispatch.center.patrol;
 
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Takeover;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.cluster.Takeover;
+import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.TurnReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,10 +21,10 @@ final class TakeoverAggregator {
         }
     }
 
-    private final Instances centers;
+    private final Centers centers;
     private final Map<UUID, Arrival> arrivals = new HashMap<>();
 
-    TakeoverAggregator(Instances centers) {
+    TakeoverAggregator(Centers centers) {
         this.centers = centers;
     }
 
@@ -41,7 +41,7 @@ final class TakeoverAggregator {
     /** Removes and returns the takeovers that have not grown since {@code quietSince}, in epoch milliseconds. */
     synchronized List<Takeover> takeCompleted(long quietSince) {
         List<Takeover> completed = new ArrayList<>();
-        MembershipView members = centers.membershipView();
+        MembershipView members = centers.instances().membershipView();
         arrivals.entrySet().removeIf(entry -> {
             Arrival arrival = entry.getValue();
             if (arrival.lastAt() > quietSince) {

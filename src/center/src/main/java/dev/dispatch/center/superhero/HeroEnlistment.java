@@ -1,13 +1,13 @@
 package dev.dispatch.center.superhero;
 
+import dev.dispatch.center.registry.HeroEvent;
+import dev.dispatch.center.registry.HeroRegistry;
+import dev.dispatch.center.registry.NameTakenException;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.HeroEvent;
-import dev.dispatch.engine.registry.HeroRegistry;
-import dev.dispatch.engine.registry.InsufficientMemoryException;
 import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.NameTakenException;
 import dev.dispatch.engine.roster.WorkerName;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.InsufficientMemoryException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
@@ -92,8 +92,8 @@ public class HeroEnlistment {
             }
             events.publishEvent(
                     new HeroEvent.BatchEnlisted(count, centers.self().city()));
-        } catch (RegistryUnavailableException e) {
-            throw new RegistryUnavailableException(
+        } catch (WorkersUnavailableException e) {
+            throw new WorkersUnavailableException(
                     "%s. At least %s of %s were enlisted"
                             .formatted(e.getMessage(), CountFormat.number(enlisted), CountFormat.superheroes(count)),
                     e);

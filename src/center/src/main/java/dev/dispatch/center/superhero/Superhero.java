@@ -1,6 +1,6 @@
 package dev.dispatch.center.superhero;
 
-import dev.dispatch.engine.roster.StateType;
+import dev.dispatch.center.replay.StateType;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.lang.invoke.MethodHandles;
 import java.util.Map;

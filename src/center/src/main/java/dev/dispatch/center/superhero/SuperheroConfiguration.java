@@ -1,14 +1,14 @@
 package dev.dispatch.center.superhero;
 
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.center.settings.CenterProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 @Configuration(proxyBeanMethods = false)
 class SuperheroConfiguration {
     @Bean
-    TurnRules rules(DispatchProperties properties) {
-        DispatchProperties.Hero hero = properties.hero();
+    TurnRules rules(CenterProperties properties) {
+        CenterProperties.Hero hero = properties.hero();
         return new TurnRules(
                 hero.turnInterval(),
                 hero.restProbability(),

@@ -1,7 +1,7 @@
 package dev.dispatch.center.superhero;
 
+import dev.dispatch.center.replay.TurnRandom;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.TurnRandom;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;

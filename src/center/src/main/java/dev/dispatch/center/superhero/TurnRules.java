@@ -1,7 +1,7 @@
 package dev.dispatch.center.superhero;
 
-import dev.dispatch.engine.roster.Kind;
-import dev.dispatch.engine.roster.StateType;
+import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.replay.StateType;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;

@@ -130,7 +130,7 @@ public record HeroView(
     }
 
     private static WorkerOrder order(String field) {
-        List<String> fields = WorkerOrder.fields(Superhero.TYPE);
+        List<String> fields = WorkerOrder.fields(Superhero.TYPE.sortKeys());
         Assert.isTrue(
                 fields.contains(field), "Superheroes are sorted by one of " + fields + ", not by '" + field + "'");
         return new WorkerOrder(field);

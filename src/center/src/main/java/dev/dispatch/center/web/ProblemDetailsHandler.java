@@ -1,8 +1,8 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.engine.registry.InsufficientMemoryException;
-import dev.dispatch.engine.registry.NameTakenException;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.center.registry.NameTakenException;
+import dev.dispatch.worker.InsufficientMemoryException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,7 +42,7 @@ class ProblemDetailsHandler extends ResponseEntityExceptionHandler {
 
     @ExceptionHandler
     @Nullable
-    ResponseEntity<Object> unavailable(RegistryUnavailableException e, WebRequest request) {
+    ResponseEntity<Object> unavailable(WorkersUnavailableException e, WebRequest request) {
         HttpHeaders headers = new HttpHeaders();
         headers.set(HttpHeaders.RETRY_AFTER, "1");
         return problem(e, HttpStatus.SERVICE_UNAVAILABLE, e.getMessage(), headers, request);

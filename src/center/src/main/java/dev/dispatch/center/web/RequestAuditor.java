@@ -1,13 +1,13 @@
 package dev.dispatch.center.web;
 
+import dev.dispatch.center.cluster.LocalCenter;
 import dev.dispatch.center.feed.AuditEntry;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.AuditEntry.Outcome;
 import dev.dispatch.center.feed.AuditTrail;
-import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.registry.InsufficientMemoryException;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.InsufficientMemoryException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import io.github.bucket4j.Bucket;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public class RequestAuditor {
     private static final int MAX_LENGTH = 200;
 
     private final AuditTrail trail;
-    private final LocalInstance center;
+    private final LocalCenter center;
     private final InstantSource clock;
     private final HttpServletRequest current;
     private final boolean enabled;
@@ -38,7 +38,7 @@ public class RequestAuditor {
 
     RequestAuditor(
             AuditTrail trail,
-            LocalInstance center,
+            LocalCenter center,
             InstantSource clusterClock,
             HttpServletRequest current,
             DispatchProperties properties) {
@@ -92,7 +92,7 @@ public class RequestAuditor {
             result = change.get();
         } catch (InsufficientMemoryException e) {
             throw e; // nothing has changed
-        } catch (RegistryUnavailableException e) {
+        } catch (WorkersUnavailableException e) {
             add(user(), action, Outcome.UNKNOWN, attempt, ", outcome unknown: " + e.getMessage());
             throw e;
         }

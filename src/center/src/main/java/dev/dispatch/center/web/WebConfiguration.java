@@ -1,6 +1,7 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.center.cluster.LocalCenter;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -27,7 +28,7 @@ class WebConfiguration {
 
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> webServer(
-            LocalInstance local, DispatchProperties properties, Environment environment) {
+            LocalCenter local, DispatchProperties properties, CenterProperties settings, Environment environment) {
         return factory -> {
             factory.setPort(local.port());
             factory.setAddress(ListenAddress.bindAddress(properties));
@@ -39,8 +40,8 @@ class WebConfiguration {
                 connector.setProperty("socket.txBufSize", String.valueOf(SEND_BUFFER));
             });
             useVirtualThreads(factory, environment);
-            if (!properties.trustedProxies().isEmpty()) {
-                factory.addEngineValves(forwardedHeaders(properties.trustedProxies()));
+            if (!settings.trustedProxies().isEmpty()) {
+                factory.addEngineValves(forwardedHeaders(settings.trustedProxies()));
             }
             factory.addContextCustomizers(context -> {
                 context.getParent().getPipeline().addValve(new ProblemValve());

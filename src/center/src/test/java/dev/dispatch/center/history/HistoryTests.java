@@ -3,9 +3,9 @@ package dev.dispatch.center.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
-import dev.dispatch.engine.cluster.CenterReport;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.testing.PatientWaits;
 import java.time.Duration;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.live.TestStompClient.Pushes;
+import dev.dispatch.center.registry.HeroRegistry;
+import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.engine.registry.HeroRegistry;
-import dev.dispatch.engine.registry.PlannedTerminations;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.testing.Browser;

@@ -3,8 +3,8 @@ package dev.dispatch.center.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.DispatchApplication;
-import dev.dispatch.engine.cluster.ForgottenCenters;
-import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.cluster.ForgottenCenters;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
@@ -29,7 +29,7 @@ class PublicUrlBrowserTests {
                 Browser browser = Browser.open(first)) {
             UUID gothamId;
             try (ConfigurableApplicationContext gotham = start("Gotham", first)) {
-                gothamId = gotham.getBean(Instances.class).self().id();
+                gothamId = gotham.getBean(Centers.class).self().id();
                 browser.visitUrl("http://gotham.localhost:" + first);
                 browser.awaitLive();
                 browser.find("#centers h3 a[href='http://metropolis.localhost:" + second + "']");
@@ -38,7 +38,7 @@ class PublicUrlBrowserTests {
             browser.awaitText("#connection[data-state=live]", "Gotham is unavailable; connected to Metropolis");
             assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
 
-            ForgottenCenters.forget(metropolis.getBean(Instances.class), gothamId);
+            ForgottenCenters.forget(metropolis.getBean(Centers.class), gothamId);
             browser.find("#new-name").sendKeys("Commuter");
             browser.click(".tools .primary");
 

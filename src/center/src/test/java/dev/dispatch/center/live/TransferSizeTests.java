@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.history.GeneratedHistory;
 import dev.dispatch.center.history.History;
+import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.engine.registry.HeroRegistry;
 import dev.dispatch.engine.roster.WorkerName;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

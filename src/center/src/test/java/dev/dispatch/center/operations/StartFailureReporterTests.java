@@ -3,6 +3,7 @@ package dev.dispatch.center.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.StoreType;
 import dev.dispatch.engine.settings.ListenAddress;
@@ -154,7 +155,8 @@ class StartFailureReporterTests {
                     http://[fd00::1]:4900,          http://[fd00::1]:4900
                     """)
     void publicUrlIsAnOrigin(String setting, @Nullable String url) {
-        assertThat(TestSettings.of("dispatch.public-url=" + setting).publicUrl())
+        assertThat(TestSettings.of(CenterProperties.class, "dispatch.public-url=" + setting)
+                        .publicUrl())
                 .isEqualTo(url);
     }
 

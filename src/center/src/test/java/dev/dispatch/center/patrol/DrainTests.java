@@ -8,11 +8,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.test.Accessors;
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.engine.cluster.DrainRefusedException;
-import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +39,7 @@ class DrainTests {
         cluster.patrol(TURN);
         cluster.awaitSize(3);
 
-        assertThat(gotham.centers().all()).extracting(Instance::state).containsExactly(DRAINED, ACTIVE, ACTIVE);
+        assertThat(gotham.centers().all()).extracting(Center::state).containsExactly(DRAINED, ACTIVE, ACTIVE);
         assertThat(gotham.centers().joining()).isEmpty();
         assertThat(gotham.namesIn("Gotham")).isEmpty();
         assertThat(gotham.hazelcast().getMap("rosters").getLocalMapStats().getBackupEntryCount())
@@ -80,7 +80,9 @@ class DrainTests {
         TestCenter metropolis = cluster.center("Metropolis");
         gotham.heroes().enlist(300);
         gotham.setDrained(metropolis, true);
-        assertThat(gotham.centers().reserveShutdown(gotham.centers().self().id()))
+        assertThat(gotham.centers()
+                        .instances()
+                        .reserveShutdown(gotham.centers().self().id()))
                 .isTrue();
 
         gotham.leave();
@@ -96,7 +98,7 @@ class DrainTests {
         gotham.heroes().enlist(300);
         var partitions = (InternalPartitionServiceImpl) Accessors.getPartitionService(gotham.hazelcast());
         partitions.pauseMigration();
-        gotham.centers().setDrained(gotham.centers().all().get(0), true);
+        gotham.centers().instances().setDrained(gotham.centers().all().get(0), true);
         await().until(() -> !partitions
                 .getMigrationManager()
                 .getDataDisownRequestedMembers()
@@ -105,7 +107,7 @@ class DrainTests {
         metropolis.crash();
         partitions.resumeMigration();
 
-        await().until(() -> gotham.centers().self().state() == ACTIVE);
+        await().until(() -> gotham.centers().instances().self().state() == ACTIVE);
         assertTurns(gotham, 0);
         cluster.start("Capitol");
         cluster.awaitSize(2); // and both have their share
@@ -118,11 +120,11 @@ class DrainTests {
         }
         cluster.awaitSize(3);
         TestCenter gotham = cluster.center("Gotham");
-        List<Instance> all = gotham.centers().all();
+        List<Center> all = gotham.centers().all();
 
-        gotham.centers().setDrained(all.get(1), true);
+        gotham.centers().instances().setDrained(all.get(1), true);
 
-        assertThatThrownBy(() -> cluster.center("Capitol").centers().setDrained(all.get(2), true))
+        assertThatThrownBy(() -> cluster.center("Capitol").centers().instances().setDrained(all.get(2), true))
                 .as("also before the first drain is known")
                 .isInstanceOf(DrainRefusedException.class)
                 .hasMessage("Cannot drain Capitol: DISPATCH_CLUSTER_MINIMUM_CENTERS=2 centers must stay active."
@@ -141,16 +143,16 @@ class DrainTests {
         cluster.patrol(TURN);
 
         assertThatThrownBy(() -> metropolis.enlist("Robin"))
-                .isInstanceOf(RegistryUnavailableException.class)
+                .isInstanceOf(WorkersUnavailableException.class)
                 .hasMessageStartingWith("All remaining centers are drained");
         assertThatThrownBy(() -> metropolis.registry().find("Robin"))
-                .isInstanceOf(RegistryUnavailableException.class)
+                .isInstanceOf(WorkersUnavailableException.class)
                 .hasMessage("All remaining centers are drained; resume or start a center");
 
         cluster.heal(metropolis);
         cluster.awaitSize(2);
 
-        assertThat(gotham.centers().all()).extracting(Instance::state).containsExactly(ACTIVE, DRAINED);
+        assertThat(gotham.centers().all()).extracting(Center::state).containsExactly(ACTIVE, DRAINED);
         assertTurns(metropolis, 1);
         gotham.setDrained(metropolis, false);
         cluster.awaitSafe();

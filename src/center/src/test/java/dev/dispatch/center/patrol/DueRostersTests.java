@@ -2,10 +2,10 @@ package dev.dispatch.center.patrol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.replay.TurnReport;
+import dev.dispatch.center.replay.TurnReport.Lateness;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.TurnReport;
-import dev.dispatch.engine.roster.TurnReport.Lateness;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

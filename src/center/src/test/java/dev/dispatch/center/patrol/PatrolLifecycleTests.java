@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.map.IMap;
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.registry.PlannedTerminations;
+import dev.dispatch.center.replay.TurnReport;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.FreezeDetector;
-import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.registry.PlannedTerminations;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.TurnReport;
 import dev.dispatch.engine.settings.DispatchProperties;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -86,6 +87,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
                 loop,
                 gotham.bean(PlannedTerminations.class),
                 gotham.bean(DispatchProperties.class),
+                gotham.bean(CenterProperties.class),
                 gotham.bean(TaskFailures.class));
     }
 
@@ -93,9 +95,10 @@ class PatrolLifecycleTests extends SharedClusterTest {
         Loop(ApplicationEventPublisher events, PatrolMetrics metrics) {
             super(
                     gotham.bean(Rosters.class),
+                    gotham.bean(TurnRules.class),
                     gotham.centers(),
                     cluster.clock(),
-                    gotham.bean(DispatchProperties.class),
+                    gotham.bean(CenterProperties.class),
                     events,
                     metrics,
                     gotham.bean(TaskFailures.class));
@@ -144,8 +147,8 @@ class PatrolLifecycleTests extends SharedClusterTest {
         assertThatThrownBy(loop::report).hasMessage("planted");
 
         assertThat(gotham.centers().all())
-                .filteredOn(Instance::self)
-                .extracting(Instance::heroes)
+                .filteredOn(Center::self)
+                .extracting(Center::heroes)
                 .containsExactly((long) heroes);
     }
 
@@ -181,7 +184,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
         assertThatThrownBy(loop::beat).hasMessage("planted");
 
         assertThat(loop.isAnswered()).isTrue();
-        Duration beat = gotham.bean(DispatchProperties.class).patrol().beat();
+        Duration beat = gotham.bean(CenterProperties.class).patrol().beat();
         assertThat(PatrolLifecycle.untilNextBeat(loop.untilDue(), beat))
                 .as("no beat in between")
                 .isEqualTo(beat);

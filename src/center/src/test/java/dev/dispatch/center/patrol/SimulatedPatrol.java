@@ -2,9 +2,9 @@ package dev.dispatch.center.patrol;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.engine.cluster.FreezeDetector;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.roster.TurnReport;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -38,7 +38,7 @@ public final class SimulatedPatrol {
     }
 
     public void freeze(long from, long until) {
-        var unused = suspendsBeat(from);
+        var unused = suspendsTurns(from);
         unused = beat(until);
     }
 
@@ -59,7 +59,7 @@ public final class SimulatedPatrol {
     }
 
     /** Whether to skip a beat. The simulator leaves out idle beats; the detector must not take this for a freeze. */
-    public boolean suspendsBeat(long now) {
+    public boolean suspendsTurns(long now) {
         while (now - lastBeat > IDLE_BEAT) {
             var unused = beat(lastBeat + IDLE_BEAT);
         }
@@ -68,7 +68,7 @@ public final class SimulatedPatrol {
 
     private boolean beat(long now) {
         lastBeat = now;
-        return freezeDetector.suspendsBeat(now * NANOS, Set.of(-1, changes));
+        return freezeDetector.suspendsTurns(now * NANOS, Set.of(-1, changes));
     }
 
     public Beat takeDue(Set<Integer> own, long now, long nextBeatAt) {

@@ -7,12 +7,12 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.registry.PlannedTerminations;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -77,7 +77,7 @@ class SplitTests {
         // before the next report
         await().untilAsserted(() -> assertThat(cluster.centers())
                 .allSatisfy(center -> assertThat(center.centers().all())
-                        .extracting(Instance::city)
+                        .extracting(Center::city)
                         .containsExactlyInAnyOrder("Gotham", "Metropolis", "Capitol")));
         await().untilAsserted(() -> assertThat(
                         gotham.hazelcast().getMap("cities").get("Capitol"))
@@ -128,9 +128,9 @@ class SplitTests {
             held.mend(capitol);
             await().until(() -> capitol.members() == 3);
             assertThatThrownBy(() -> capitol.registry().terminate(anew))
-                    .isInstanceOf(RegistryUnavailableException.class)
+                    .isInstanceOf(WorkersUnavailableException.class)
                     .hasMessageContaining("rejoins the others after a split");
-            assertThatThrownBy(() -> terminations.undo(plan.id())).isInstanceOf(RegistryUnavailableException.class);
+            assertThatThrownBy(() -> terminations.undo(plan.id())).isInstanceOf(WorkersUnavailableException.class);
             held.cut(capitol);
         } finally {
             HeldMergePolicy.release();
@@ -144,7 +144,7 @@ class SplitTests {
                         .containsKeys("Batman", "Superman")
                         .doesNotContainKeys(terminated.toArray(String[]::new)));
         await().atMost(MERGE_LIMIT)
-                .ignoreException(RegistryUnavailableException.class)
+                .ignoreException(WorkersUnavailableException.class)
                 .until(() -> terminations.undo(plan.id()));
         assertThat(capitol.registry().terminate(anew)).isTrue();
         assertThat(gotham.everybody()).hasSize(51).doesNotContainKey(anew);
@@ -171,7 +171,7 @@ class SplitTests {
                         if (capitol.registry().terminate(name)) {
                             terminated.add(name);
                         }
-                    } catch (RegistryUnavailableException refused) {
+                    } catch (WorkersUnavailableException refused) {
                         // it may be there or not
                     }
                     // together longer than merges are repeated after: none may run before the member is emptied

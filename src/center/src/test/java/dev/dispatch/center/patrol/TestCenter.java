@@ -3,12 +3,12 @@ package dev.dispatch.center.patrol;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.feed.FeedEvent;
+import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.HeroRegistry;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.WorkerName;
@@ -108,8 +108,8 @@ public final class TestCenter {
         return hazelcast().getCluster().getMembers().size();
     }
 
-    public Instances centers() {
-        return bean(Instances.class);
+    public Centers centers() {
+        return bean(Centers.class);
     }
 
     public HeroRegistry registry() {
@@ -174,7 +174,7 @@ public final class TestCenter {
     /** Asks to drain or resume a center, and waits until this one sees that it is done. */
     public void setDrained(TestCenter center, boolean drained) {
         UUID id = center.centers().self().id();
-        centers().setDrained(centers().find(id).orElseThrow(), drained);
+        centers().instances().setDrained(centers().find(id).orElseThrow(), drained);
         Instance.State state = drained ? Instance.State.DRAINED : Instance.State.ACTIVE;
         await().until(() ->
                 centers().find(id).filter(seen -> seen.state() == state).isPresent());

@@ -2,6 +2,7 @@ package dev.dispatch.center.patrol;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.DispatchProperties;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -14,11 +15,13 @@ import org.springframework.context.annotation.ComponentScan.Filter;
 
 /** All of a center but its edges, on the test's network, and with its clock instead of a schedule. */
 @TestConfiguration(proxyBeanMethods = false)
-@EnableConfigurationProperties(DispatchProperties.class)
+@EnableConfigurationProperties({DispatchProperties.class, CenterProperties.class})
 @ComponentScan(
         basePackages = {
             "dev.dispatch.engine.cluster",
-            "dev.dispatch.engine.registry",
+            "dev.dispatch.center.cluster",
+            "dev.dispatch.center.registry",
+            "dev.dispatch.center.store",
             "dev.dispatch.center.patrol",
             "dev.dispatch.engine.store",
             "dev.dispatch.center.feed",

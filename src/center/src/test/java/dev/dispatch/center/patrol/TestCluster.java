@@ -11,10 +11,9 @@ import com.hazelcast.ringbuffer.impl.RingbufferService;
 import com.hazelcast.test.Accessors;
 import com.hazelcast.test.SplitBrainTestSupport;
 import dev.dispatch.center.feed.EventFeed;
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.roster.Kind;
-import dev.dispatch.engine.roster.Roster;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -52,7 +51,6 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
     private final String[] settings;
 
     private boolean holdsMerges;
-    private @Nullable Kind<?> kind;
     private volatile @Nullable HazelcastInstance starting;
 
     /** With settings of the form {@code dispatch.…=value} for all centers. */
@@ -118,17 +116,8 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         return this;
     }
 
-    /** Runs other workers than superheroes. */
-    TestCluster withKind(Kind<?> other) {
-        kind = other;
-        return this;
-    }
-
     void register(GenericApplicationContext starting) {
         starting.getBeanFactory().registerSingleton("testCluster", this);
-        if (kind != null) {
-            starting.registerBean("testKind", Kind.class, () -> kind, definition -> definition.setPrimary(true));
-        }
     }
 
     HazelcastInstance newMember(Config config) {
@@ -295,7 +284,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
         centers.get(0)
                 .bean(Rosters.class)
                 .all()
-                .forEach(key -> member.getMap("rosters").set(key, new Roster(Superhero.TYPE)));
+                .forEach(key -> member.getMap("rosters").set(key, new HeroRoster(Superhero.TYPE)));
         centers.forEach(center -> Accessors.getNodeEngineImpl(center.hazelcast())
                 .<RingbufferService>getService(RingbufferService.SERVICE_NAME)
                 .reset());

@@ -1,12 +1,12 @@
 package dev.dispatch.center.simulation;
 
+import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.registry.SimulatedRegistry;
 import dev.dispatch.center.simulation.Schedule.Step;
 import dev.dispatch.center.simulation.Schedule.StoreSettings;
-import dev.dispatch.engine.registry.SimulatedRegistry;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,8 +39,7 @@ final class Clients {
         this.simulation = simulation;
         StoreSettings store = simulation.settings.store();
         this.acknowledgesStored = store != null && store.acknowledgesStored();
-        this.properties =
-                SimulatedRegistry.properties(store != null, acknowledgesStored, store == null || store.resumes());
+        this.properties = SimulatedRegistry.properties(store != null, acknowledgesStored);
     }
 
     boolean isQuiet() {
@@ -104,7 +103,7 @@ final class Clients {
         simulation.threads.start(center, () -> {
             try {
                 request.accept(registry(center));
-            } catch (RegistryUnavailableException e) {
+            } catch (WorkersUnavailableException e) {
                 simulation.trace(() -> "%s answers 503: %s".formatted(center, e.getMessage()));
             }
         });
@@ -132,7 +131,7 @@ final class Clients {
         try {
             var unused = registry(center).enlist(id, names);
             acknowledged(center, id);
-        } catch (RegistryUnavailableException e) {
+        } catch (WorkersUnavailableException e) {
             if (!insists) {
                 throw e;
             }

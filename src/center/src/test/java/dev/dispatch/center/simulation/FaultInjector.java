@@ -1,14 +1,14 @@
 package dev.dispatch.center.simulation;
 
+import dev.dispatch.center.registry.PlannedTermination.State;
+import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.Operation.Beat;
 import dev.dispatch.center.simulation.Operation.Merge;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.protocol.PlannedTermination.State;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
-import dev.dispatch.engine.roster.TurnReport;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.function.BiPredicate;
@@ -34,7 +34,7 @@ final class FaultInjector {
         Object answer = (operation instanceof Merge merge ? adapt(merge, replica) : operation).run(replica);
         replica.changed();
         if (planted == Fault.EPOCH_SKIPPED && operation instanceof Beat) {
-            rebuild(replica, before.epoch(), replica.snapshot().fallen(), hero -> true);
+            rebuild(replica, before.epoch(), replica.roster().extras().fallen(), hero -> true);
         } else if (planted == Fault.UNDO_IGNORED && operation instanceof Operation.ChangePlan) {
             replica.plans.replaceAll((id, plan) -> plan.state() == State.UNDONE ? plan.withState(State.PLANNED) : plan);
         } else if (planted == Fault.TURN_COUNTED_TWICE && answer instanceof TurnReport report && report.turns() > 0) {
@@ -60,8 +60,8 @@ final class FaultInjector {
     /** Drops heroes that lose against their namesakes on the other side. */
     private static void drop(Replica one, Replica other, BiPredicate<WorkerSnapshot, WorkerSnapshot> loses) {
         for (Replica side : List.of(one, other)) {
-            Roster rivals = (side == one ? other : one).roster();
-            rebuild(side, side.snapshot().epoch(), side.snapshot().fallen(), hero -> {
+            HeroRoster rivals = (side == one ? other : one).roster();
+            rebuild(side, side.snapshot().epoch(), side.roster().extras().fallen(), hero -> {
                 WorkerSnapshot rival = rivals.find(hero.name());
                 return rival == null || !loses.test(hero, rival);
             });
@@ -71,7 +71,7 @@ final class FaultInjector {
     /** Replaces a roster by one with another epoch, other tombstones of the fallen, and only those heroes that pass. */
     private static void rebuild(Replica replica, int epoch, TombstoneColumns fallen, Predicate<WorkerSnapshot> isKept) {
         RosterSnapshot state = replica.snapshot();
-        Roster other = Roster.of(
+        HeroRoster other = HeroRoster.of(
                 Superhero.TYPE,
                 new RosterSnapshot(
                         epoch,
@@ -81,14 +81,12 @@ final class FaultInjector {
                         new int[0],
                         new long[0],
                         new long[0],
-                        new int[0],
-                        null,
                         state.terminated(),
-                        fallen,
                         state.commands(),
                         state.commandsAt(),
                         state.answers(),
-                        state.changes()));
+                        state.changes()),
+                new HeroRoster.Extras(new int[0], fallen));
         replica.roster().living().stream().filter(isKept).forEach(other::restore);
         replica.roster = other;
         replica.changed();
@@ -99,7 +97,7 @@ final class FaultInjector {
             replica.roster = null;
             replica.changed();
         } else if (planted == Fault.CHANGES_LOST_BY_NEW_OWNER) {
-            Roster roster = replica.roster();
+            HeroRoster roster = replica.roster();
             for (Placement home : replica.snapshot().placements()) {
                 var unused = roster.markSaved(home.centerId(), roster.position(), true);
             }

@@ -1,14 +1,14 @@
 package dev.dispatch.center.simulation;
 
+import dev.dispatch.center.registry.HeroCommand;
+import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.History.Incarnation;
 import dev.dispatch.center.superhero.Turn;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
-import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.TurnReport;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -170,7 +170,7 @@ final class Invariants {
         checkHome(owner, before.snapshot(), replica.snapshot());
     }
 
-    void checkFall(Incarnation incarnation, int turns, Roster roster) {
+    void checkFall(Incarnation incarnation, int turns, HeroRoster roster) {
         Tombstone tombstone = roster.lookUp(incarnation.name()).tombstone();
         boolean replayable = tombstone != null
                 && tombstone.cause() == Tombstone.Cause.FALLEN
@@ -226,7 +226,7 @@ final class Invariants {
             boolean once = same && first == answer;
             require(once, Invariant.COMMANDS_RUN_ONCE, command, "ran again; answers:", first, answer);
         }
-        if (command.command() instanceof RosterCommand.Enlist enlist) {
+        if (command.command() instanceof HeroCommand.Enlist enlist) {
             noteEnlistment(history, command, enlist.now(), before, replica);
         }
         int epoch = before.snapshot().epoch();
@@ -345,7 +345,7 @@ final class Invariants {
 
     /** Another replica becomes the owner; it may lack as many turns as it lacks changes. */
     void promoted(History history, Replica replica, long missedChanges) {
-        Roster roster = replica.roster();
+        HeroRoster roster = replica.roster();
         history.turns.replaceAll((incarnation, turns) -> {
             WorkerSnapshot hero = roster.find(incarnation.name());
             if (hero == null || !incarnation.is(hero)) {
@@ -365,20 +365,21 @@ final class Invariants {
     }
 
     /** Whether a replica has no tombstone of an incarnation, or of a later one. */
-    private static boolean isUnknown(Incarnation incarnation, Roster roster) {
+    private static boolean isUnknown(Incarnation incarnation, HeroRoster roster) {
         Tombstone tombstone = roster.lookUp(incarnation.name()).tombstone();
         return tombstone == null || tombstone.enlistedAt() < incarnation.enlistedAt();
     }
 
     /** Two sides of a split were merged: {@code other} into {@code cluster}. */
-    void merged(History history, History side, Replica replica, Roster existing, Roster merging, Roster third) {
+    void merged(
+            History history, History side, Replica replica, HeroRoster existing, HeroRoster merging, HeroRoster third) {
         History united = history.copy();
         united.unite(side);
         // either answer may remain, and the histories are united only when the backups have merged
         history.answers.keySet().retainAll(united.answers.keySet());
         side.answers.keySet().retainAll(united.answers.keySet());
         history.mergeVersion = replica.version;
-        Roster merged = merge(existing, merging);
+        HeroRoster merged = merge(existing, merging);
         requireEqual(merge(merging, existing), merged);
         requireEqual(merge(merged, existing), merged);
         requireEqual(merge(merging, merged), merged);
@@ -391,12 +392,12 @@ final class Invariants {
         }
     }
 
-    private static Roster merge(Roster a, Roster b) {
-        return (Roster) Operation.Merge.merge(a, b);
+    private static HeroRoster merge(HeroRoster a, HeroRoster b) {
+        return (HeroRoster) Operation.Merge.merge(a, b);
     }
 
-    private static void requireEqual(Roster a, Roster b) {
-        boolean equal = Replica.digest(a.snapshot()) == Replica.digest(b.snapshot());
+    private static void requireEqual(HeroRoster a, HeroRoster b) {
+        boolean equal = Replica.digest(a.snapshot(), a.extras()) == Replica.digest(b.snapshot(), b.extras());
         require(equal, Invariant.MERGE_ORDER_IS_IRRELEVANT, "two orders differ");
     }
 

@@ -1,7 +1,7 @@
 package dev.dispatch.center.simulation;
 
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Schedule.Step;
-import dev.dispatch.engine.roster.Roster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -521,7 +521,7 @@ final class Membership {
         int partition = side.partition();
         SimulatedCenter owner = cluster.owner(partition);
         if (owner != null && owner.cluster == cluster && reaches(side.holder(), owner)) {
-            Roster existing = owner.replicas[partition].copy().roster();
+            HeroRoster existing = owner.replicas[partition].copy().roster();
             boolean done = simulation.replication.execute(
                     owner, partition, new Operation.Merge(side.replica().copy()), answer -> {
                         merging.remove(side);
@@ -541,7 +541,7 @@ final class Membership {
     }
 
     /** Any other state of a partition, to check that a merge of three is associative. */
-    private Roster third(int partition) {
+    private HeroRoster third(int partition) {
         SimulatedCenter center = centers.get(simulation.random.nextInt(centers.size()));
         return center.replicas[partition].copy().roster();
     }

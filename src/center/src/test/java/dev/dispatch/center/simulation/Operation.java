@@ -2,11 +2,12 @@ package dev.dispatch.center.simulation;
 
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.spi.merge.MergingValue;
+import dev.dispatch.center.registry.HeroCommand;
+import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
-import dev.dispatch.engine.registry.protocol.RegistryMergePolicy;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -36,15 +37,15 @@ interface Operation {
 
         /** The names of the heroes to enlist; empty for a termination. */
         List<String> names() {
-            return command instanceof RosterCommand.Enlist enlist ? enlist.names() : List.of();
+            return command instanceof HeroCommand.Enlist enlist ? enlist.names() : List.of();
         }
     }
 
     /** One beat of the patrol. */
-    record Beat(RosterCommand.TakeTurns command) implements Operation {
+    record Beat(HeroCommand.TakeTurns command) implements Operation {
         /** Whether it does nothing at a center, and is not replayed. */
         boolean isLateAt(SimulatedCenter center) {
-            RosterCommand.Beat sent = new RosterCommand.Beat(command);
+            HeroCommand.Beat sent = new HeroCommand.Beat(command);
             sent.runAt(center.id);
             return sent.getBackupProcessor() == null;
         }
@@ -94,7 +95,7 @@ interface Operation {
         @Override
         public Boolean run(Replica replica) {
             if (merging.roster != null) {
-                replica.roster = (Roster) merge(replica.roster, merging.roster);
+                replica.roster = (HeroRoster) merge(replica.roster, merging.roster);
             }
             merging.plans.forEach(
                     (id, plan) -> replica.plans.put(id, (PlannedTermination) merge(replica.plans.get(id), plan)));
@@ -113,10 +114,10 @@ interface Operation {
     }
 
     /** Creates a roster from the store. */
-    record Load(Roster loaded) implements Operation {
+    record Load(HeroRoster loaded) implements Operation {
         @Override
         public Boolean run(Replica replica) {
-            return new RosterCommand.LoadRoster(Roster.of(Superhero.TYPE, loaded.snapshot()))
+            return new RosterCommand.LoadRoster(HeroRoster.of(Superhero.TYPE, loaded.snapshot(), loaded.extras()))
                     .process(replica.rosterEntry());
         }
     }

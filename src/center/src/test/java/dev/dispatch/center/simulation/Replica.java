@@ -1,7 +1,8 @@
 package dev.dispatch.center.simulation;
 
+import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.RosterSnapshot.ChangeColumns;
@@ -19,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /** One center's copy of one partition: a roster, planned terminations, and the version as Hazelcast counts it. */
 final class Replica {
-    private static final RosterSnapshot EMPTY = new Roster(Superhero.TYPE).snapshot();
+    private static final RosterSnapshot EMPTY = new HeroRoster(Superhero.TYPE).snapshot();
 
     final int partition;
     final Map<UUID, PlannedTermination> plans = new TreeMap<>();
 
     @Nullable
-    Roster roster;
+    HeroRoster roster;
 
     /** Number of the last change. */
     long version;
@@ -42,14 +43,14 @@ final class Replica {
     Replica copy() {
         Replica copy = new Replica(partition);
         copy.plans.putAll(plans);
-        copy.roster = roster == null ? null : Roster.of(Superhero.TYPE, roster.snapshot());
+        copy.roster = roster == null ? null : HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras());
         copy.version = version;
         copy.complete = true;
         return copy;
     }
 
-    Roster roster() {
-        return Objects.requireNonNullElseGet(roster, () -> new Roster(Superhero.TYPE));
+    HeroRoster roster() {
+        return Objects.requireNonNullElseGet(roster, () -> new HeroRoster(Superhero.TYPE));
     }
 
     /** The roster before the next change. Not to be modified. */
@@ -71,7 +72,7 @@ final class Replica {
 
             @Override
             public @Nullable Roster setValue(@Nullable Roster value) {
-                roster = value;
+                roster = (HeroRoster) value;
                 return super.setValue(value);
             }
         };
@@ -104,11 +105,11 @@ final class Replica {
                         changes.end(),
                         changes.missingUntil(),
                         changes.overflowed());
-        return 31 * (31 * digest(snapshot()) + plans.hashCode()) + unsaved;
+        return 31 * (31 * digest(snapshot(), roster().extras()) + plans.hashCode()) + unsaved;
     }
 
     /** The same without what is not saved yet. */
-    static long digest(RosterSnapshot roster) {
+    static long digest(RosterSnapshot roster, HeroRoster.Extras extras) {
         int width = Superhero.TYPE.width();
         long heroes = digest(
                 roster.names().length,
@@ -118,7 +119,7 @@ final class Replica {
                         roster.enlistedInEpoch()[i],
                         roster.nextTurnAt()[i],
                         roster.enlistedAt()[i],
-                        Arrays.hashCode(Arrays.copyOfRange(roster.states(), i * width, (i + 1) * width))));
+                        Arrays.hashCode(Arrays.copyOfRange(extras.states(), i * width, (i + 1) * width))));
         long commands = digest(
                 roster.answers().length,
                 i -> Objects.hash(roster.commands().get(i), roster.commandsAt()[i], roster.answers()[i]));
@@ -126,7 +127,7 @@ final class Replica {
                 heroes,
                 commands,
                 digest(roster.terminated()),
-                digest(roster.fallen()),
+                digest(extras.fallen()),
                 roster.epoch(),
                 roster.placements());
     }
@@ -154,6 +155,6 @@ final class Replica {
                         snapshot().epoch(),
                         roster().living(),
                         Arrays.toString(snapshot().terminated().names()),
-                        Arrays.toString(snapshot().fallen().names()));
+                        Arrays.toString(roster().extras().fallen().names()));
     }
 }

@@ -1,14 +1,14 @@
 package dev.dispatch.center.simulation;
 
+import dev.dispatch.center.registry.HeroCommand.TakeTurns;
+import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.Operation.Beat;
 import dev.dispatch.center.simulation.Operation.Put;
-import dev.dispatch.engine.registry.protocol.RosterCommand.TakeTurns;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.TurnReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -247,7 +247,7 @@ final class Replication {
         if (simulation.atRest) {
             return;
         }
-        if (center.patrol.suspendsBeat(now) && !simulation.has(Fault.THAWED_CENTER_ACTS)) {
+        if (center.patrol.suspendsTurns(now) && !simulation.has(Fault.THAWED_CENTER_ACTS)) {
             confirmMembership(center);
             wakePatrol(center, 500);
             return;

@@ -8,10 +8,12 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.map.LocalMapStats;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
+import dev.dispatch.center.registry.HeroCommand;
+import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.registry.PlannedTermination.MergeTermination;
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Operation.Command;
 import dev.dispatch.center.simulation.Operation.Query;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
-import dev.dispatch.engine.registry.protocol.PlannedTermination.MergeTermination;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSelection;
@@ -92,16 +94,16 @@ final class SimulatedHazelcast {
 
     /** The operation of a processor, with the planted fault if there is one. */
     private Operation operation(Object command) {
-        if (command instanceof RosterCommand.Enlist enlist) {
+        if (command instanceof HeroCommand.Enlist enlist) {
             UUID id = simulation.has(Fault.RETRY_WITH_NEW_ID) ? simulation.randomId() : enlist.command();
-            RosterCommand.Enlist attempt = new RosterCommand.Enlist(id, enlist.names(), enlist.now(), enlist.kind());
+            HeroCommand.Enlist attempt = new HeroCommand.Enlist(id, enlist.names(), enlist.now(), enlist.kind());
             return new Command(enlist.command(), simulation.clients.madeAt(enlist.command()), attempt);
         } else if (command instanceof RosterCommand.Terminate terminate) {
             return new Command(terminate.command(), simulation.clients.madeAt(terminate.command()), terminate);
         } else if (command instanceof RosterCommand.MarkSaved saved) {
             return new Operation.MarkSaved(saved);
         } else if (command instanceof RosterCommand.LoadRoster load) {
-            return new Operation.Load(load.loaded());
+            return new Operation.Load((HeroRoster) load.loaded());
         }
         return new Query(replica -> ((RosterQuery<?>) command).process(replica.rosterEntry()));
     }

@@ -2,10 +2,10 @@ package dev.dispatch.center.simulation;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Schedule.StoreSettings;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.center.store.SimulatedStore;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.SimulatedStore;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -87,7 +87,8 @@ final class Store {
                     simulation.clients.registry(center),
                     () -> Instant.ofEpochMilli(simulation.clusterTime(center)),
                     settings.rules(),
-                    simulation.clients.properties);
+                    simulation.clients.properties,
+                    options.resumes());
         }
 
         /** As {@code StoreLifecycle} does. */
@@ -170,13 +171,13 @@ final class Store {
 
         /** Readers wait for no locks. */
         @Override
-        public Roster read(int partition, Supplier<Roster> transaction) {
+        public HeroRoster read(int partition, Supplier<HeroRoster> transaction) {
             simulation.invariants.disturb(simulation.now());
             simulation.threads.sleep(1 + random.nextInt(500));
             if (outcome() == Outcome.LOST) {
                 throw new Failure();
             }
-            Roster loaded = transaction.get();
+            HeroRoster loaded = transaction.get();
             invariants.read(partition, loaded);
             simulation.threads.sleep(1 + random.nextInt(500));
             return loaded;
@@ -279,7 +280,7 @@ final class Store {
     /** All faults are over, all changes are saved, and no center saves more. */
     void atRest(SimulatedCluster cluster) {
         for (int partition = 0; partition < settings.partitions(); partition++) {
-            Roster roster =
+            HeroRoster roster =
                     cluster.table.get(partition).get(0).replicas[partition].roster();
             long now = simulation.clusterTime(cluster.master());
             invariants.atRest(partition, roster, database.load(partition, now, options.resumes()));

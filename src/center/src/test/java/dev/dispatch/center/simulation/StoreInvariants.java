@@ -2,14 +2,14 @@ package dev.dispatch.center.simulation;
 
 import static dev.dispatch.center.simulation.Invariants.require;
 
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.History.Incarnation;
 import dev.dispatch.center.simulation.Invariants.Life;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.center.store.SimulatedStore;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.SimulatedStore;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ final class StoreInvariants {
     }
 
     /** A center has read a partition. */
-    void read(int partition, Roster roster) {
+    void read(int partition, HeroRoster roster) {
         check(partition, roster, stopped.contains(partition) ? savedUntil : Long.MIN_VALUE);
     }
 
@@ -100,7 +100,7 @@ final class StoreInvariants {
         history.forget();
         RosterSnapshot state = replica.snapshot();
         history.fallen.addAll(incarnations(state.terminated()));
-        for (Incarnation fallen : incarnations(state.fallen())) {
+        for (Incarnation fallen : incarnations(replica.roster().extras().fallen())) {
             history.fallen.add(fallen);
             // A hero that fell since the last save may still be loaded alive by another side
             life(fallen).ended = true;
@@ -130,7 +130,7 @@ final class StoreInvariants {
     }
 
     /** Compares the rows of a partition with its roster, and with the roster that would be loaded. */
-    void atRest(int partition, Roster roster, Roster loaded) {
+    void atRest(int partition, HeroRoster roster, HeroRoster loaded) {
         Map<String, WorkerSnapshot> rows = database.rows(partition);
         for (WorkerSnapshot hero : roster.living()) {
             WorkerSnapshot row = rows.get(hero.name());
@@ -154,7 +154,7 @@ final class StoreInvariants {
     }
 
     /** Checks a roster that was created from the store. What was acknowledged until then must have been saved. */
-    private void check(int partition, Roster loaded, long mustBeSavedUntil) {
+    private void check(int partition, HeroRoster loaded, long mustBeSavedUntil) {
         Map<String, WorkerSnapshot> rows = database.rows(partition);
         latest(partition).forEach((name, last) -> {
             Incarnation incarnation = Incarnation.of(last);
@@ -191,7 +191,7 @@ final class StoreInvariants {
     }
 
     /** Whether a hero took the turns since it was saved, and fell as the rules say. */
-    private boolean fell(Incarnation incarnation, Roster loaded) {
+    private boolean fell(Incarnation incarnation, HeroRoster loaded) {
         Tombstone tombstone = loaded.lookUp(incarnation.name()).tombstone();
         if (tombstone == null
                 || tombstone.cause() != Tombstone.Cause.FALLEN

@@ -1,13 +1,13 @@
 package dev.dispatch.center.superhero;
 
-import static dev.dispatch.engine.roster.TestRosters.GOTHAM;
-import static dev.dispatch.engine.roster.TestRosters.RULES;
-import static dev.dispatch.engine.roster.TestRosters.beat;
+import static dev.dispatch.center.replay.TestRosters.GOTHAM;
+import static dev.dispatch.center.replay.TestRosters.RULES;
+import static dev.dispatch.center.replay.TestRosters.beat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.TurnReport;
+import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.replay.TurnReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -25,7 +25,7 @@ class LifetimeDistributionTests {
 
     @BeforeAll
     static void runUntilAllHaveFallen() {
-        Roster roster = new Roster(Superhero.TYPE);
+        HeroRoster roster = new HeroRoster(Superhero.TYPE);
         roster.enlist(
                 new UUID(0, 0),
                 IntStream.range(0, HEROES).mapToObj(i -> "Hero " + i).toList(),

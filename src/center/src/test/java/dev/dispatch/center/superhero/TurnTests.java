@@ -1,16 +1,16 @@
 package dev.dispatch.center.superhero;
 
-import static dev.dispatch.engine.roster.TestRosters.GOTHAM;
-import static dev.dispatch.engine.roster.TestRosters.METROPOLIS;
-import static dev.dispatch.engine.roster.TestRosters.RULES;
-import static dev.dispatch.engine.roster.TestRosters.beat;
-import static dev.dispatch.engine.roster.TestRosters.enlist;
-import static dev.dispatch.engine.roster.TestRosters.hero;
-import static dev.dispatch.engine.roster.TestRosters.terminate;
+import static dev.dispatch.center.replay.TestRosters.GOTHAM;
+import static dev.dispatch.center.replay.TestRosters.METROPOLIS;
+import static dev.dispatch.center.replay.TestRosters.RULES;
+import static dev.dispatch.center.replay.TestRosters.beat;
+import static dev.dispatch.center.replay.TestRosters.enlist;
+import static dev.dispatch.center.replay.TestRosters.hero;
+import static dev.dispatch.center.replay.TestRosters.terminate;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero.Activity;
-import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 class TurnTests {
     private static final TurnRules OTHER_RULES = new TurnRules(Duration.ofSeconds(4), 0.9, 0.1, 3, 3);
 
-    private final Roster roster = new Roster(Superhero.TYPE);
+    private final HeroRoster roster = new HeroRoster(Superhero.TYPE);
 
     @Test
     void replayEqualsTurnsTakenAtDifferentCenters() {
@@ -112,7 +112,9 @@ class TurnTests {
         assertThat(turns.get(0).health()).isNotPositive();
         assertThat(turns.get(0).dueAt().toEpochMilli()).isEqualTo(now);
         assertThat(turns.subList(1, turns.size())).isEqualTo(Turn.last(last, RULES, 1_000));
-        assertThat(Roster.of(Superhero.TYPE, roster.snapshot()).lookUp("Batman").tombstone())
+        assertThat(HeroRoster.of(Superhero.TYPE, roster.snapshot(), roster.extras())
+                        .lookUp("Batman")
+                        .tombstone())
                 .isEqualTo(tombstone);
         assertThat(roster.lookUp("Robin").tombstone()).isNull();
     }

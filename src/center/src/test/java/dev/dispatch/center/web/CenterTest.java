@@ -1,7 +1,7 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.HeroRegistry;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.engine.roster.WorkerSelection;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -40,7 +40,7 @@ public @interface CenterTest {
         public void beforeEach(ExtensionContext test) {
             ApplicationContext center = SpringExtension.getApplicationContext(test);
             // a center that waits for more centers has no heroes, and refuses all commands
-            if (center.getBean(Instances.class).areEnough()) {
+            if (center.getBean(Centers.class).instances().areEnough()) {
                 center.getBean(HeroRegistry.class).terminate(WorkerSelection.matching(""));
             }
         }

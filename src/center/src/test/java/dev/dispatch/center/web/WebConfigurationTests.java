@@ -3,6 +3,7 @@ package dev.dispatch.center.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.TestSettings;
 import java.io.IOException;
@@ -67,7 +68,8 @@ class WebConfigurationTests {
 
     @Test
     void proxiesAreAddressesOrRanges() {
-        List<String> proxies = TestSettings.of("dispatch.trusted-proxies=127.0.0.1, 10.0.0.0/8,::1,fd00::/64,")
+        List<String> proxies = TestSettings.of(
+                        CenterProperties.class, "dispatch.trusted-proxies=127.0.0.1, 10.0.0.0/8,::1,fd00::/64,")
                 .trustedProxies();
 
         assertThat(WebConfiguration.forwardedHeaders(proxies)

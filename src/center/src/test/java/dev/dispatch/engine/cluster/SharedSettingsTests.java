@@ -32,7 +32,7 @@ class SharedSettingsTests extends SharedClusterTest {
     void centerIsRefusedAfterAMergeIfItsCityIsTakenOrASettingDiffers() {
         TestCenter youngest = cluster.centers().get(2);
         List<StartRefusedException> refusals = youngest.events(StartRefusedException.class);
-        LocalInstance self = youngest.centers().self();
+        LocalInstance self = youngest.centers().instances().self();
         Membership membership = youngest.bean(Membership.class);
 
         ReflectionTestUtils.setField(self, "city", cluster.centers().get(0).city());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
 import io.micrometer.core.instrument.Counter;
@@ -59,8 +60,8 @@ class TaskFailuresTests extends SharedClusterTest {
         cluster.awaitSize(2);
         cluster.centers().get(1).leave();
 
-        await().untilAsserted(() -> assertThat(events)
-                .containsExactly(new InstanceEvent.CenterLost(lost), new InstanceEvent.CenterLeft(left)));
+        await().untilAsserted(() ->
+                assertThat(events).containsExactly(new InstanceEvent.Lost(lost), new InstanceEvent.Left(left)));
         await().until(() -> oldest.failures("membership") == before + 2);
         listeners.removeApplicationListener(failing);
     }

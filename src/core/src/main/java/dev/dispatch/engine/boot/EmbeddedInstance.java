@@ -4,16 +4,15 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
-import com.hazelcast.config.InMemoryFormat;
-import com.hazelcast.config.MapConfig;
-import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.ProtocolTypes;
-import dev.dispatch.engine.registry.protocol.RegistryMergePolicy;
+import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.UUID;
@@ -30,21 +29,16 @@ import org.springframework.context.annotation.ComponentScan;
 @EnableConfigurationProperties(DispatchProperties.class)
 @ComponentScan("dev.dispatch.engine.cluster")
 class EmbeddedInstance {
-    /** Incremented by a version whose instances cannot share a cluster with older ones. */
-    private static final int PROTOCOL = 4;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     @Bean
-    MemberConfigCustomizer taskData(DispatchProperties properties) {
+    MemberConfigCustomizer rosterData(DispatchProperties properties) {
         return config -> {
-            config.addMapConfig(new MapConfig("workers.*")
-                    .setInMemoryFormat(InMemoryFormat.OBJECT)
-                    .setBackupCount(properties.cluster().backups())
-                    .setStatisticsEnabled(false)
-                    .setMergePolicyConfig(new MergePolicyConfig(RegistryMergePolicy.class.getName(), 1)));
-            config.getMemberAttributeConfig().setAttribute(MemberConfig.PROTOCOL_VERSION, "" + PROTOCOL);
-            CompactType.register(config, ProtocolTypes.ofTasks());
+            config.addMapConfig(Rosters.mapConfig(
+                    KindRunner.MAPS + "*", properties.cluster().backups(), RosterMergePolicy.class));
+
+            CompactType.register(config, ProtocolTypes.ofWorkers());
         };
     }
 

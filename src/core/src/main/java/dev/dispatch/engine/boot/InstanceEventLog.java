@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.cluster.InstanceEvent.CenterLeft;
-import dev.dispatch.engine.cluster.InstanceEvent.CenterLost;
+import dev.dispatch.engine.cluster.InstanceEvent.Left;
+import dev.dispatch.engine.cluster.InstanceEvent.Lost;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.worker.Workers;
 import org.slf4j.Logger;
@@ -16,12 +16,12 @@ record InstanceEventLog(ApplicationEventPublisher application) {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     @EventListener
-    void log(CenterLeft event) {
+    void log(Left event) {
         log.info("{} left; its workers have moved to the other centers", event.city());
     }
 
     @EventListener
-    void log(CenterLost event) {
+    void log(Lost event) {
         log.warn("Lost {}; the other centers take over its workers", event.city());
     }
 

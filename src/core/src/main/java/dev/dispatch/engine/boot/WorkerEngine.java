@@ -224,7 +224,7 @@ final class WorkerEngine
         HazelcastInstance member = center.getBean(HazelcastInstance.class);
         TaskFailures failures = center.getBean(TaskFailures.class);
         String kind = runner.kind().name();
-        RosterClient client = RosterClient.ofTasks(member, centers(), kind, store.isPresent(), properties, failures);
+        RosterClient client = runner.connect(member, centers(), store.isPresent(), properties, failures);
         clients.put(kind, client);
         runner.start(member, client, heap, store, failures);
     }

@@ -6,6 +6,7 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Cluster;
 import dev.dispatch.engine.settings.DispatchProperties.Discovery;
 import dev.dispatch.engine.settings.ListenAddress;
+import dev.dispatch.engine.settings.Terms;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -15,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Warns while this center is alone although its settings suggest others. Each machine would otherwise run a cluster of its own, unnoticed. */
+/** Warns while this instance is alone although its settings suggest others. Each machine would otherwise run a cluster of its own, unnoticed. */
 @Component
 public class AloneCheck {
     private static final List<String> DEFAULT_MEMBERS = List.of("127.0.0.1");
@@ -32,7 +33,7 @@ public class AloneCheck {
         this.properties = properties;
     }
 
-    /** Says that this center is alone, and what to set; null if it has found others, or expects none. */
+    /** Says that this instance is alone, and what to set; null if it has found others, or expects none. */
     public @Nullable String warning() {
         return warning;
     }
@@ -41,21 +42,22 @@ public class AloneCheck {
     void run() {
         boolean alone = hazelcast.getCluster().getMembers().size() == 1;
         String advice = alone ? advice(properties.cluster(), ListenAddress.bindAddress(properties)) : null;
-        String next = advice == null ? null : self.city() + " finds no other center. " + advice;
+        String next = advice == null ? null : self.city() + Terms.of(" finds no other instance. ") + advice;
         if (next != null && warning == null) {
             log.warn("{}", next);
         } else if (!alone && warning != null) {
-            log.info("{} has found other centers", self.city());
+            log.info(Terms.of("{} has found other instances"), self.city());
         }
         warning = next;
     }
 
-    /** What to do about being alone; null if these settings are those of a single center or machine. */
+    /** What to do about being alone; null if these settings are those of a single instance or machine. */
     static @Nullable String advice(Cluster cluster, InetAddress bind) {
         if (cluster.members().equals(DEFAULT_MEMBERS)) {
             return bind.isLoopbackAddress()
                     ? null
-                    : "It listens beyond loopback without DISPATCH_CLUSTER_MEMBERS. Set that to the addresses of all machines,"
+                    : Terms.of(
+                                    "It listens beyond loopback without dispatch.cluster.members. Set that to the addresses of all machines,")
                             + " or to the address of this one if it is the only one.";
         }
         boolean namesOtherMachine = cluster.members().stream().anyMatch(AloneCheck::isOtherMachine);
@@ -64,15 +66,15 @@ public class AloneCheck {
         }
         String remedy;
         if (namesOtherMachine && bind.isLoopbackAddress()) {
-            remedy = "Set DISPATCH_BIND_ADDRESS to an address that they can reach.";
+            remedy = Terms.of("Set dispatch.bind-address to an address that they can reach.");
         } else if (cluster.discovery() == Discovery.MULTICAST) {
-            remedy = "Start them, or set DISPATCH_CLUSTER_DISCOVERY=tcp if the network drops multicast.";
+            remedy = Terms.of("Start them, or set dispatch.cluster.discovery=tcp if the network drops multicast.");
         } else {
-            remedy =
-                    "Check that they run with DISPATCH_CLUSTER_NAME=%s, and that this machine reaches their TCP port %d."
-                            .formatted(cluster.name(), cluster.port());
+            remedy = Terms.of(
+                            "Check that they run with dispatch.cluster.name=%s, and that this machine reaches their TCP port %d.")
+                    .formatted(cluster.name(), cluster.port());
         }
-        return "It expects others at DISPATCH_CLUSTER_MEMBERS=%s. %s"
+        return Terms.of("It expects others at dispatch.cluster.members=%s. %s")
                 .formatted(String.join(",", cluster.members()), remedy);
     }
 

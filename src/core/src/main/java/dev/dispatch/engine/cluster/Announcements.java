@@ -6,6 +6,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.nio.serialization.FieldKind;
 import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.settings.Terms;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
 /**
- * Publishes application events at all centers. Best effort: a center that is joining can miss an event.
+ * Publishes application events at all instances. Best effort: an instance that is joining can miss an event.
  *
  * <p>Hazelcast's replicated map is unsuitable for this: after a split, a member can ignore as many updates as there were before.
  */
@@ -33,14 +34,14 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
 
     private static final Logger log = LoggerFactory.getLogger(Announcements.class);
 
-    /** Accepts announcements of other centers from now on: the listeners are registered. */
+    /** Accepts announcements of other instances from now on: the listeners are registered. */
     @Override
     public void afterSingletonsInstantiated() {
         hazelcast.getUserContext().put(EXECUTOR, events);
     }
 
     /**
-     * Publishes an event here, and then at the other centers without waiting for them. Events can arrive in another order.
+     * Publishes an event here, and then at the other instances without waiting for them. Events can arrive in another order.
      *
      * @param event of a registered Compact type
      */
@@ -53,16 +54,16 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
                             .toList(),
                     event);
         } catch (HazelcastException | IllegalStateException | RejectedExecutionException e) {
-            log.debug("Other centers may have missed {}", event, e);
+            log.debug(Terms.of("Other instances may have missed {}"), event, e);
         }
     }
 
-    /** Publishes an event only at these centers, without waiting for them. */
+    /** Publishes an event only at these instances, without waiting for them. */
     void publishAt(List<Member> members, Object event) {
         hazelcast.getExecutorService(EXECUTOR).executeOnMembers(new Publication(event), members);
     }
 
-    /** Publishes an event at the center that runs this task. */
+    /** Publishes an event at the instance that runs this task. */
     static final class Publication implements Runnable, HazelcastInstanceAware {
         private final @Nullable Object event;
         private @Nullable ApplicationEventPublisher events;
@@ -79,7 +80,7 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
         @Override
         public void run() {
             if (event == null || events == null) {
-                return; // this center is still starting
+                return; // this instance is still starting
             }
             try {
                 events.publishEvent(event);

@@ -9,10 +9,11 @@ import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberPromotion;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -22,9 +23,9 @@ import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.stereotype.Component;
 
-/** Assigns each city to one center, even if several centers claim the same city at the same time. */
+/** Assigns each city to one instance, even if several instances claim the same city at the same time. */
 @Component
-record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties) {
+public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties) {
     static final String MAP = "cities";
 
     private static final String SEAL = "seal";
@@ -38,17 +39,17 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
             .build());
 
     /**
-     * A center's claim to a city, valid while that member lives.
+     * An instance's claim to a city, valid while that member lives.
      *
-     * @param where the URL of its console, for the message to a center that claims the city later
+     * @param where the URL of its console, for the message to an instance that claims the city later; empty if there is none
      * @param seal derived from its password, to compare passwords without sending them
      */
-    record Claim(UUID member, String where, String seal) {}
+    public record Claim(UUID member, String where, String seal) {}
 
-    /** Claims the configured city, or the first free one; refuses the start if a live center has it, or none is free. */
+    /** Claims the configured city, or the first free one; refuses the start if a live instance has it, or none is free. */
     String claim() {
         ProcessShutdown.requireNone();
-        // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other center
+        // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
         if (hazelcast.getCluster().getMembers().stream().allMatch(Member::isLiteMember)) {
             MemberPromotion.promote(hazelcast);
         }
@@ -60,13 +61,14 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
         return City.ALL.stream()
                 .filter(each -> claim(each) == null)
                 .findFirst()
-                .orElseThrow(() -> new StartRefusedException(
-                        "All %d cities are taken; set CITY_NAME to another name".formatted(City.ALL.size())));
+                .orElseThrow(() ->
+                        new StartRefusedException(Terms.of("All %d cities are taken; set dispatch.city to another name")
+                                .formatted(City.ALL.size())));
     }
 
     /**
-     * Checks that the older centers have the same settings, which are attributes of their members, and the same password, as a login at one
-     * center is valid at all of them.
+     * Checks that the older instances have the same settings, which are attributes of their members, and the same password, as a login at one
+     * instance is valid at all of them.
      */
     private void requireSameSettings() {
         Map<UUID, Claim> claims = cities().values().stream().collect(Collectors.toMap(Claim::member, claim -> claim));
@@ -75,23 +77,20 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
                 .forEach(member -> requireSameSettings(member, claims.get(member.getUuid())));
     }
 
-    /** {@code claim} is null if the older center is still starting. */
+    /** {@code claim} is null if the older instance is still starting. */
     private void requireSameSettings(Member older, @Nullable Claim claim) {
-        // The URL in the claim of an application's center leads nowhere
-        String where = claim == null || older.getAttribute(MemberConfig.KINDS) != null
-                ? older.getAddress().toString()
-                : claim.where();
+        String where = where(older, claim);
         if (claim != null && !claim.seal().equals(key.derive(SEAL))) {
-            throw new StartRefusedException(
-                    "DISPATCH_PASSWORD differs from that of the center at %s; all centers of a cluster must have the same, or none"
-                            .formatted(where));
+            throw new StartRefusedException(Terms.of(
+                            "dispatch.password differs from that of the instance at %s; all instances of a cluster must have the same, or none")
+                    .formatted(where));
         }
         new TreeMap<>(hazelcast.getCluster().getLocalMember().getAttributes()).forEach((setting, value) -> {
             String other = older.getAttribute(setting);
             if (!Set.of(MemberConfig.PROCESS, MemberConfig.KINDS).contains(setting) && !value.equals(other)) {
-                throw new StartRefusedException(
-                        "%s is %s, but %s at the center at %s; all centers of a cluster must have the same. To change it, stop all centers first"
-                                .formatted(setting, value, other, where));
+                throw new StartRefusedException(Terms.of(
+                                "%s is %s, but %s at the instance at %s; all instances of a cluster must have the same. To change it, stop all instances first")
+                        .formatted(setting, value, other, where));
             }
         });
     }
@@ -99,34 +98,33 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
     /**
      * Renews the claim with the current URL, and with the new member id after a merge.
      *
-     * @throws StartRefusedException if a setting differs from that of an older center, or another live center has the city: the two
+     * @throws StartRefusedException if a setting differs from that of an older instance, or another live instance has the city: the two
      *     have started apart
      */
-    void renew(LocalInstance center) {
+    public void renew(LocalInstance self) {
         requireSameSettings();
-        Claim mine = new Claim(center.id(), center.url(), key.derive(SEAL));
-        requireFree(center.city(), RETRY.<@Nullable Claim>invoke(() -> claim(center.city(), mine)));
+        Claim mine = new Claim(self.id(), self.url(), key.derive(SEAL));
+        requireFree(self.city(), RETRY.<@Nullable Claim>invoke(() -> claim(self.city(), mine)));
     }
 
-    private static void requireFree(String city, @Nullable Claim holder) {
+    private void requireFree(String city, @Nullable Claim holder) {
         if (holder != null) {
-            throw new StartRefusedException(
-                    "CITY_NAME %s is taken by the center at %s; choose another, or leave it unset for the next free one"
-                            .formatted(city, holder.where()));
+            throw new StartRefusedException(Terms.of(
+                            "dispatch.city %s is taken by the instance at %s; choose another, or leave it unset for the next free one")
+                    .formatted(
+                            city,
+                            member(holder).map(member -> where(member, holder)).orElse(holder.where())));
         }
     }
 
-    /** The claim of another live center that has the city; null if it is now ours. */
+    /** The claim of another live instance that has the city; null if it is now ours. */
     private @Nullable Claim claim(String city) {
-        Integer port = properties.port();
-        Member self = hazelcast.getCluster().getLocalMember();
-        String url = ListenAddress.url(
-                properties, self.getSocketAddress().getAddress(), port == null ? City.port(city) : port);
-        Claim mine = new Claim(self.getUuid(), url, key.derive(SEAL));
+        Claim mine = new Claim(hazelcast.getCluster().getLocalMember().getUuid(), "", key.derive(SEAL));
         try {
             return RETRY.<@Nullable Claim>invoke(() -> claim(city, mine));
         } catch (NoDataMemberInClusterException e) {
-            throw new StartRefusedException("The other centers were lost while this one joined them; start it again");
+            throw new StartRefusedException(
+                    Terms.of("The other instances were lost while this one joined them; start it again"));
         }
     }
 
@@ -136,15 +134,28 @@ record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperti
             if (holder == null || holder.equals(mine)) {
                 return null;
             }
-            boolean lives = hazelcast.getCluster().getMembers().stream()
-                    .anyMatch(member -> member.getUuid().equals(holder.member()));
-            if (lives && !holder.member().equals(mine.member())) {
+            if (member(holder).isPresent() && !holder.member().equals(mine.member())) {
                 return holder;
             }
             if (cities().replace(city, holder, mine)) {
                 return null;
             }
         }
+    }
+
+    private Optional<Member> member(Claim claim) {
+        return hazelcast.getCluster().getMembers().stream()
+                .filter(member -> member.getUuid().equals(claim.member()))
+                .findAny();
+    }
+
+    private static String where(Member member, @Nullable Claim claim) {
+        return claim == null || claim.where().isEmpty() ? member.getAddress().toString() : claim.where();
+    }
+
+    /** All claims by their city, also those of members that are gone. Waits for other members. */
+    public Map<String, Claim> all() {
+        return Map.copyOf(cities());
     }
 
     private IMap<String, Claim> cities() {

@@ -6,6 +6,7 @@ import dev.dispatch.engine.cluster.Instance.State;
 import dev.dispatch.engine.cluster.member.MemberPromotion;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,22 +23,22 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
- * Drains and resumes this center on request. A drained center is a lite member: it holds no data, and reaches that of the others. It does not
+ * Drains and resumes this instance on request. A drained instance is a lite member: it holds no data, and reaches that of the others. It does not
  * resume when it loses the others: a machine that is cut off for maintenance would then run all stored workers a second time.
  *
- * <p>The center of an application that is still starting is a lite member, too, for as long as the others can do without it.
+ * <p>The instance of an application that is still starting is a lite member, too, for as long as the others can do without it.
  */
 @Component
 public class Drain implements DisposableBean {
     private static final Duration STEP = Duration.ofMillis(200);
 
-    /** How long the last active center waits for a drained one to resume. {@code bin/cluster} kills a center after 30 s. */
+    /** How long the last active instance waits for a drained one to resume. {@code bin/cluster} kills an instance after 30 s. */
     private static final Duration HANDOVER = Duration.ofSeconds(15);
 
     private static final Logger log = LoggerFactory.getLogger(Drain.class);
 
     private final HazelcastInstance hazelcast;
-    private final Instances centers;
+    private final Instances instances;
     private final CityClaims claims;
     private final ApplicationEventPublisher events;
     private final int backups;
@@ -49,13 +50,13 @@ public class Drain implements DisposableBean {
 
     Drain(
             HazelcastInstance hazelcast,
-            Instances centers,
+            Instances instances,
             CityClaims claims,
             ApplicationEventPublisher events,
             DispatchProperties properties,
             TaskFailures failures) {
         this.hazelcast = hazelcast;
-        this.centers = centers;
+        this.instances = instances;
         this.claims = claims;
         this.events = events;
         this.backups = properties.cluster().backups();
@@ -65,12 +66,12 @@ public class Drain implements DisposableBean {
         thread.initialize();
     }
 
-    /** Keeps this center draining until {@code isIdle} says that no turn runs here. */
+    /** Keeps this instance draining until {@code isIdle} says that no turn runs here. */
     public void awaitTurns(BooleanSupplier isIdle) {
         this.isIdle = isIdle;
     }
 
-    /** Before the start: leaves the workers to the other centers until {@link #takeWorkers}, unless they need this one. */
+    /** Before the start: leaves the workers to the other instances until {@link #takeWorkers}, unless they need this one. */
     public void defer() {
         isDeferred = true;
     }
@@ -80,21 +81,21 @@ public class Drain implements DisposableBean {
         thread.execute(this::step);
     }
 
-    /** Makes this center a data member, now or after it was deferred. */
+    /** Makes this instance a data member, now or after it was deferred. */
     void join() {
         if (mayWait()) {
-            centers.self().become(State.JOINING);
+            instances.self().become(State.JOINING);
             beginSteps();
         } else {
             MemberPromotion.promote(hazelcast);
         }
     }
 
-    /** Not if the others lack a member for their backups: one crash would then lose what this center has acknowledged. */
+    /** Not if the others lack a member for their backups: one crash would then lose what this instance has acknowledged. */
     private boolean mayWait() {
         return isDeferred
                 && !holdsData()
-                && centers.areEnough()
+                && instances.areEnough()
                 && dataMembers().size() > backups;
     }
 
@@ -122,7 +123,7 @@ public class Drain implements DisposableBean {
 
     /** Moves towards the requested state. The next step repeats what has failed. */
     private void step() {
-        LocalInstance self = centers.self();
+        LocalInstance self = instances.self();
         if (!hazelcast.getLifecycleService().isRunning() || self.state() == State.LEAVING) {
             return;
         }
@@ -131,7 +132,7 @@ public class Drain implements DisposableBean {
             self.become(State.ACTIVE);
         }
         if (requested && self.state() != State.DRAINING && holdsData()) {
-            log.info("{} is draining; its workers move to the other centers", self.city());
+            log.info(Terms.of("{} is draining; its workers move to the other instances"), self.city());
             self.become(State.DRAINING);
         }
         if (self.state() == State.DRAINING) {
@@ -146,22 +147,24 @@ public class Drain implements DisposableBean {
     /** Goes on if the request is withdrawn: Hazelcast cannot cancel a demotion. */
     private void drain(LocalInstance self) {
         if (holdsData() && dataMembers().size() == 1) {
-            log.warn("{} stops draining and stays active: no other center is left to take its workers", self.city());
+            log.warn(
+                    Terms.of("{} stops draining and stays active: no other instance is left to take its workers"),
+                    self.city());
             requested = false;
-            centers.release(self.id());
+            instances.release(self.id());
             self.become(State.ACTIVE);
         } else if (MemberPromotion.demote(hazelcast) && (isIdle.getAsBoolean() || !requested)) {
             log.info("{} is drained; it takes no workers until it is resumed or restarted", self.city());
             self.become(State.DRAINED);
-            events.publishEvent(new InstanceEvent.CenterDrained(self.city()));
+            events.publishEvent(new InstanceEvent.Drained(self.city()));
         }
     }
 
     private void promote(LocalInstance self) {
         MemberPromotion.promote(hazelcast);
-        centers.release(self.id());
+        instances.release(self.id());
         try {
-            claims.renew(self); // the claim is gone if all active centers were lost meanwhile
+            claims.renew(self); // the claim is gone if all active instances were lost meanwhile
         } catch (StartRefusedException e) {
             events.publishEvent(e);
         }
@@ -171,32 +174,33 @@ public class Drain implements DisposableBean {
         promote(self);
         log.info("{} takes workers again", self.city());
         self.become(State.ACTIVE);
-        events.publishEvent(new InstanceEvent.CenterResumed(self.city()));
+        events.publishEvent(new InstanceEvent.Resumed(self.city()));
     }
 
-    /** Called at every center when a member is gone. */
+    /** Called at every instance when a member is gone. */
     void cancelIfLast() {
         List<Member> holders = dataMembers();
         if (holders.size() == 1
-                && centers.status(holders.get(0).getUuid())
+                && instances
+                        .status(holders.get(0).getUuid())
                         .filter(status -> status.state() == State.DRAINING)
                         .isPresent()) {
             MemberPromotion.cancelDemotion(hazelcast, holders.get(0));
         }
     }
 
-    /** Before the last active center leaves, it resumes a drained one and waits for it. Otherwise the workers would end with this center. */
+    /** Before the last active instance leaves, it resumes a drained one and waits for it. Otherwise the workers would end with this instance. */
     void handOver() {
         long start = System.nanoTime();
         while (hazelcast.getLifecycleService().isRunning()
                 && holdsData()
                 && System.nanoTime() - start < HANDOVER.toNanos()) {
             Optional<Instance> heir =
-                    centers.heirs(centers.self().id()).stream().findFirst();
+                    instances.heirs(instances.self().id()).stream().findFirst();
             if (heir.isEmpty() || heir.get().state() == State.ACTIVE) {
                 return;
             }
-            centers.setDrained(heir.get(), false);
+            instances.setDrained(heir.get(), false);
             LockSupport.parkNanos(STEP.toNanos());
         }
     }

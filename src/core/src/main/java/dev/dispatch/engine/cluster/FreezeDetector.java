@@ -6,6 +6,7 @@ import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -15,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspends beats after this process was frozen for so long that the cluster may have removed it, so that its copies may be stale.
+ * Suspends turns after this process was frozen for so long that the cluster may have removed it, so that its copies may be stale.
  * It takes no turns until others confirm that it is still a member, or it has rejoined, or for a limited time if it finds no other
- * center. Then it acts alone, like one side of a split.
+ * instance. Then it acts alone, like one side of a split.
  * Times are {@link System#nanoTime()}. Thread-safe.
  */
 public final class FreezeDetector extends MembershipAdapter {
@@ -30,12 +31,12 @@ public final class FreezeDetector extends MembershipAdapter {
     /** The others count from the last heartbeat, which may have been sent one interval before the freeze. Half a second is reserve. */
     private final Duration unnoticed;
 
-    private long lastBeat;
+    private long lastCheck;
     private long suspendedUntil;
     private Set<?> members = Set.of();
     private volatile boolean confirming;
 
-    /** @param failureDetection the time after which a silent center is lost */
+    /** @param failureDetection the time after which a silent instance is lost */
     public FreezeDetector(Duration failureDetection) {
         unnoticed = failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
     }
@@ -43,7 +44,7 @@ public final class FreezeDetector extends MembershipAdapter {
     /**
      * Starts to watch a member, and returns what says whether turns are suspended. It must be asked at least once a second.
      *
-     * @param askOthers asks other centers something that they answer only to a member
+     * @param askOthers asks other instances something that they answer only to a member
      */
     public BooleanSupplier watch(HazelcastInstance hazelcast, Supplier<CompletionStage<?>> askOthers) {
         Cluster cluster = hazelcast.getCluster();
@@ -55,7 +56,7 @@ public final class FreezeDetector extends MembershipAdapter {
         });
         cluster.addMembershipListener(this);
         return () -> {
-            boolean suspends = suspendsBeat(System.nanoTime(), cluster.getMembers());
+            boolean suspends = suspendsTurns(System.nanoTime(), cluster.getMembers());
             if (suspends && !confirming) {
                 long suspension = suspension();
                 CompletionStage<?> answer = askOthers.get();
@@ -68,7 +69,7 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     /**
-     * In a merge, only members of the smaller half get {@code MERGED}; those of the larger half see members join. A center that
+     * In a merge, only members of the smaller half get {@code MERGED}; those of the larger half see members join. An instance that
      * starts joins as a lite member, and proves nothing.
      */
     @Override
@@ -78,24 +79,24 @@ public final class FreezeDetector extends MembershipAdapter {
         }
     }
 
-    /** Must be called before the first beat. */
+    /** Must be called before the first check. */
     public synchronized void startAt(long nanoTime, Set<?> present) {
         members = present;
-        lastBeat = nanoTime;
+        lastCheck = nanoTime;
         rejoined();
     }
 
-    /** Returns whether to skip the beat at this time, and otherwise remembers the present members. */
-    public synchronized boolean suspendsBeat(long nanoTime, Set<?> present) {
-        if (nanoTime - lastBeat > unnoticed.toNanos() && members.size() != 1) { // nobody removes a lone center
+    /** Returns whether to take no turns at this time, and otherwise remembers the present members. */
+    public synchronized boolean suspendsTurns(long nanoTime, Set<?> present) {
+        if (nanoTime - lastCheck > unnoticed.toNanos() && members.size() != 1) { // nobody removes a lone instance
             log.warn(
                     "This process was frozen for {} s and may have been removed from the cluster; it takes no turns"
-                            + " until another center confirms its membership, or for {} s",
-                    Duration.ofNanos(nanoTime - lastBeat).toSeconds(),
+                            + Terms.of(" until another instance confirms its membership, or for {} s"),
+                    Duration.ofNanos(nanoTime - lastCheck).toSeconds(),
                     MAX_SUSPENSION.toSeconds());
             suspendedUntil = nanoTime + MAX_SUSPENSION.toNanos();
         }
-        lastBeat = Math.max(lastBeat, nanoTime); // several threads ask
+        lastCheck = Math.max(lastCheck, nanoTime); // several threads ask
         if (nanoTime - suspendedUntil < 0) {
             return true;
         }
@@ -104,7 +105,7 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     public synchronized void rejoined() {
-        suspendedUntil = lastBeat - unnoticed.toNanos(); // also for a thread that has read the time earlier
+        suspendedUntil = lastCheck - unnoticed.toNanos(); // also for a thread that has read the time earlier
     }
 
     /** Identifies the current suspension. */
@@ -113,7 +114,7 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     /**
-     * Others have answered a question that was asked during this suspension. If the members are not those of the last beat before it,
+     * Others have answered a question that was asked during this suspension. If the members are not those of the last check before it,
      * that proves nothing: the remaining ones may be on this side of a split.
      */
     public synchronized void confirmed(long suspension, Set<?> present) {

@@ -1,43 +1,12 @@
 package dev.dispatch.engine.cluster;
 
-import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 
-/**
- * A dispatch center, as any center sees it. Each center announces this once a second.
- *
- * @param id the id of the cluster member; it changes when the center restarts or merges back into the cluster
- * @param city unique among live centers
- * @param url the URL of its console; empty while unknown
- * @param heroes the superheroes at home there, about one second old
- * @param turnsPerSecond averaged over the last few seconds
- * @param startedAt when its process started; for a joining center, the present time
- * @param self whether this is the center that answers
- * @param cores busy processor cores of its process, averaged over the last few seconds
- * @param reportedAt the time of its latest report
- * @param takeovers the latest takeovers by this center, oldest first
- * @param lossAt when the center last saw a partition lose all its copies, in epoch milliseconds; 0 if never
- * @param maxHeap the maximum size of its heap in bytes; 0 if unknown
- */
-@JsonIgnoreProperties({"reportedAt", "takeovers", "lossAt", "maxHeap"}) // only the centers use them
-public record Instance(
-        UUID id,
-        String city,
-        String url,
-        State state,
-        long heroes,
-        double turnsPerSecond,
-        Instant startedAt,
-        boolean self,
-        double cores,
-        Instant reportedAt,
-        List<Takeover> takeovers,
-        long lossAt,
-        long maxHeap) {
-    public enum State {
+/** The status of an instance, as it announces it to the others. The program around the engine can add figures; see {@link LocalInstance#extend}. */
+public interface Instance {
+    enum State {
         /** Holds no workers yet. */
         JOINING,
         ACTIVE,
@@ -50,26 +19,36 @@ public record Instance(
         LOST
     }
 
-    /** Accepts a state that only newer centers know. */
-    public Instance {
-        state = Objects.requireNonNullElse(state, State.ACTIVE);
-    }
+    /** The id of its member; a new one after a restart, and after it has merged back into the cluster. */
+    UUID id();
 
-    /** As the reader sees it: a lost center cannot announce that it is lost. */
-    Instance seenAs(State known, boolean isReader) {
-        return new Instance(
-                id,
-                city,
-                url,
-                known,
-                heroes,
-                turnsPerSecond,
-                startedAt,
-                isReader,
-                cores,
-                reportedAt,
-                takeovers,
-                lossAt,
-                maxHeap);
+    /** Its name, which is unique among live instances. */
+    String city();
+
+    State state();
+
+    /** Whether this is the instance that answers. */
+    boolean self();
+
+    Instant reportedAt();
+
+    /** The maximum size of its heap in bytes; 0 if unknown. */
+    long maxHeap();
+
+    /** As the reader sees it: a lost instance cannot announce that it is lost. */
+    Instance seenAs(State known, boolean isReader);
+
+    /** A status without figures. */
+    record Plain(UUID id, String city, State state, boolean self, Instant reportedAt, long maxHeap)
+            implements Instance {
+        /** Accepts a state that only newer versions know. */
+        public Plain {
+            state = Objects.requireNonNullElse(state, State.ACTIVE);
+        }
+
+        @Override
+        public Plain seenAs(State known, boolean isReader) {
+            return new Plain(id, city, known, isReader, reportedAt, maxHeap);
+        }
     }
 }

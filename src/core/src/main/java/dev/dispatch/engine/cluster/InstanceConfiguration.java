@@ -9,19 +9,18 @@ import dev.dispatch.engine.cluster.CityClaims.Claim;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.ListenAddress;
 import java.time.InstantSource;
 import java.util.List;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Turns a cluster member into a dispatch center, and configures the data that centers share about themselves. */
+/** Turns a cluster member into an instance, and configures the data that instances share about themselves. */
 @Configuration(proxyBeanMethods = false)
 class InstanceConfiguration {
     private static final int MAX_BACKUPS = 6;
 
     @Bean
-    MemberConfigCustomizer centerData() {
+    MemberConfigCustomizer instanceData() {
         return config -> {
             // Claims are few and must survive: they get the maximum number of backups
             config.addMapConfig(new MapConfig(CityClaims.MAP).setBackupCount(MAX_BACKUPS));
@@ -34,8 +33,7 @@ class InstanceConfiguration {
                     config,
                     List.of(
                             recordType("dispatch.claim", Claim.class),
-                            recordType("dispatch.takeover", Takeover.class),
-                            recordType("dispatch.center-status", Instance.class),
+                            recordType("dispatch.instance-status", Instance.Plain.class),
                             recordType("dispatch.shutdown-requested", InstanceEvent.ShutdownRequested.class),
                             recordType("dispatch.drain-requested", InstanceEvent.DrainRequested.class),
                             Announcements.TYPE));
@@ -49,17 +47,10 @@ class InstanceConfiguration {
 
     /** Claims a city; the start is refused if that fails. */
     @Bean
-    LocalInstance localCenter(
-            HazelcastInstance hazelcast,
-            CityClaims claims,
-            DispatchProperties properties,
-            InstantSource clusterClock,
-            Announcements announcements) {
-        String city = claims.claim();
-        int port = ListenAddress.choose(properties, City.port(city));
-        LocalInstance center =
-                new LocalInstance(hazelcast, clusterClock, properties, city, port, announcements::announce);
-        claims.renew(center);
-        return center;
+    LocalInstance localInstance(
+            HazelcastInstance hazelcast, CityClaims claims, InstantSource clusterClock, Announcements announcements) {
+        LocalInstance self = new LocalInstance(hazelcast, clusterClock, claims.claim(), announcements::announce);
+        claims.renew(self);
+        return self;
     }
 }

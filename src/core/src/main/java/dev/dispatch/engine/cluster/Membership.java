@@ -12,6 +12,7 @@ import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.time.Instant;
 import org.slf4j.Logger;
@@ -26,9 +27,9 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
- * The membership of this center: announces when it joins and leaves, and publishes {@link InstanceEvent}s.
+ * The membership of this instance: announces when it joins and leaves, and publishes {@link InstanceEvent}s.
  *
- * <p>It stops after the web server and before the patrol, so superheroes take turns here until they have migrated.
+ * <p>It stops after the web server and before the turns, so workers take turns here until they have migrated.
  */
 @Component
 class Membership implements SmartLifecycle, MembershipListener, ApplicationListener<ContextClosedEvent> {
@@ -37,7 +38,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     private static final Logger log = LoggerFactory.getLogger(Membership.class);
 
     private final HazelcastInstance hazelcast;
-    private final Instances centers;
+    private final Instances instances;
     private final CityClaims claims;
     private final AloneCheck alone;
     private final Drain drain;
@@ -45,7 +46,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     private final long patience;
     private final boolean choosesAddress;
     private final ApplicationEventPublisher events;
-    // Event listeners may wait for other centers, which Hazelcast's event threads must not do
+    // Event listeners may wait for other instances, which Hazelcast's event threads must not do
     private final ThreadPoolTaskScheduler listeners;
     // Apart from them, because a check may wait for the lookup of names
     private final ThreadPoolTaskScheduler checks;
@@ -55,7 +56,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
 
     Membership(
             HazelcastInstance hazelcast,
-            Instances centers,
+            Instances instances,
             CityClaims claims,
             AloneCheck alone,
             Drain drain,
@@ -63,7 +64,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             ApplicationEventPublisher events,
             TaskFailures failures) {
         this.hazelcast = hazelcast;
-        this.centers = centers;
+        this.instances = instances;
         this.claims = claims;
         this.alone = alone;
         this.drain = drain;
@@ -88,10 +89,10 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     public void start() {
         ProcessShutdown.requireNone();
         CompactType.announce(hazelcast);
-        // only now: until the patrol has started, turns of superheroes here would be late
+        // only now: until the loop has started, turns of workers here would be late
         drain.join();
         running = true;
-        LocalInstance self = centers.self();
+        LocalInstance self = instances.self();
         hazelcast.getCluster().addMembershipListener(this);
         hazelcast.getPartitionService().addPartitionLostListener(event -> {
             if (event.getLostBackupCount() >= backups) {
@@ -101,24 +102,24 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         hazelcast.getLifecycleService().addLifecycleListener(event -> {
             if (event.getState() == LifecycleState.MERGED) {
                 log.warn("{} rejoined the cluster after a split", self.city());
-                publish(new InstanceEvent.CenterRejoined(self.city()));
+                publish(new InstanceEvent.Rejoined(self.city()));
                 listeners.execute(() -> rejoin(self));
             }
         });
         var unused = checks.scheduleWithFixedDelay(this::checkMember, CHECK_INTERVAL);
-        self.announceArrival();
-        publish(new InstanceEvent.CenterJoined(self.city()));
+        self.announce();
+        publish(new InstanceEvent.Joined(self.city()));
     }
 
     /** Announces the shutdown before the web server stops, so that open pages show it. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         if (running) {
-            centers.self().become(Instance.State.LEAVING);
+            instances.self().become(Instance.State.LEAVING);
         }
     }
 
-    /** Migrates all data to other centers and leaves the cluster. */
+    /** Migrates all data to other instances and leaves the cluster. */
     @Override
     public void stop() {
         running = false;
@@ -138,13 +139,13 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         return LifecyclePhase.MEMBERSHIP;
     }
 
-    /** Announces this center: if it has rejoined the others after a split, they do not know its new id yet. */
+    /** Announces this instance: if it has rejoined the others after a split, they do not know its new id yet. */
     @Override
     public void memberAdded(MembershipEvent event) {
-        listeners.execute(centers.self()::announceAgain);
+        listeners.execute(instances.self()::announceAgain);
     }
 
-    /** Publishes the event on the oldest remaining center only. */
+    /** Publishes the event on the oldest remaining instance only. */
     @Override
     public void memberRemoved(MembershipEvent event) {
         listeners.execute(drain::cancelIfLast);
@@ -154,10 +155,11 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
                 .filter(member -> member.localMember())
                 .isPresent();
         if (oldest) {
-            centers.status(event.getMember().getUuid())
+            instances
+                    .status(event.getMember().getUuid())
                     .map(status -> status.state() == Instance.State.LEAVING
-                            ? new InstanceEvent.CenterLeft(status.city())
-                            : new InstanceEvent.CenterLost(status.city()))
+                            ? new InstanceEvent.Left(status.city())
+                            : new InstanceEvent.Lost(status.city()))
                     .ifPresent(this::publish);
         }
     }
@@ -183,14 +185,14 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         if (!hazelcast.getLifecycleService().isRunning()) {
             end("is no longer a member of the cluster");
         } else {
-            checkAddress(centers.self());
+            checkAddress(instances.self());
             alone.run();
         }
     }
 
     /**
      * Ends the process if its address is gone and a new start would get another one: a member cannot change its address. Waits until other
-     * centers have taken over its heroes, because the address may come back; without others, the heroes live only here.
+     * instances have taken over its workers, because the address may come back; without others, the workers live only here.
      */
     private void checkAddress(LocalInstance self) {
         if (self.hasAddress()) {
@@ -214,7 +216,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
 
     private void end(String reason) {
         checks.shutdown();
-        log.error("{} {}; this center ends", centers.self().city(), reason);
+        log.error(Terms.of("{} {}; this instance ends"), instances.self().city(), reason);
         AvailabilityChangeEvent.publish(events, this, LivenessState.BROKEN);
     }
 

@@ -11,7 +11,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives secrets that are the same on all centers with the same password and cluster name. PBKDF2 slows down
+ * Derives secrets that are the same on all instances with the same password and cluster name. PBKDF2 slows down
  * brute-force attacks that try to find the password of a derived value.
  */
 public final class PasswordKey {

@@ -1,4 +1,4 @@
-/** The dispatch centers of the cluster: their cities and status, joining and leaving, graceful shutdown. */
+/** The instances of the cluster: their names and states, joining, leaving and draining. */
 @NullMarked
 package dev.dispatch.engine.cluster;
 

@@ -16,16 +16,16 @@ import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.KindRunner;
-import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -109,21 +109,21 @@ public record WorkersController(
         record Failure(Instant at, String message) {}
 
         static WorkerResource of(LocatedWorker located) {
-            WorkerEntry task = (WorkerEntry) located.worker().state();
-            WorkerEntry.Attempt attempt = task.attempt();
-            WorkerEntry.Failure failure = task.failure();
+            WorkerEntry entry = WorkerEntry.of(located.worker());
+            WorkerEntry.Attempt attempt = entry.attempt();
+            WorkerEntry.Failure failure = entry.failure();
             long next = located.worker().nextTurnAt();
-            boolean hasOutcome = task.isFailing() || task.lastDueAt() != WorkerEntry.NO_TURN;
+            boolean hasOutcome = entry.isFailing() || entry.lastDueAt() != WorkerEntry.NO_TURN;
             return new WorkerResource(
                     located.worker().name(),
-                    new String(task.state(), UTF_8),
+                    new String(entry.state(), UTF_8),
                     located.center(),
                     Instant.ofEpochMilli(located.worker().enlistedAt()),
                     next == Roster.NEVER ? null : Instant.ofEpochMilli(next),
                     attempt == null ? null : Instant.ofEpochMilli(attempt.since()),
-                    task.paused(),
-                    task.failedAttempts(),
-                    hasOutcome ? new Outcome(!task.isFailing(), task.tookMillis()) : null,
+                    entry.paused(),
+                    entry.failedAttempts(),
+                    hasOutcome ? new Outcome(!entry.isFailing(), entry.tookMillis()) : null,
                     failure == null ? null : new Failure(Instant.ofEpochMilli(failure.at()), failure.message()));
         }
     }
@@ -163,7 +163,7 @@ public record WorkersController(
             return problem(request, HttpStatus.BAD_REQUEST, e.getMessage());
         } catch (DrainRefusedException e) {
             return problem(request, HttpStatus.CONFLICT, e.getMessage());
-        } catch (RegistryUnavailableException e) {
+        } catch (WorkersUnavailableException e) {
             return problem(request, HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
         } catch (Exception e) {
             log.error(
@@ -235,9 +235,9 @@ public record WorkersController(
         return json(kinds.entrySet().stream()
                 .map(kind -> {
                     RosterAccess rosters = kind.getValue().rosters();
-                    WorkerEntries.Count count =
-                            rosters.query(rosters.keys(), new WorkerCommand.CountTasks()).values().stream()
-                                    .reduce(WorkerEntries.Count.NONE, WorkerEntries.Count::plus);
+                    WorkerRoster.Count count =
+                            rosters.query(rosters.keys(), new WorkerCommand.CountWorkers()).values().stream()
+                                    .reduce(WorkerRoster.Count.NONE, WorkerRoster.Count::plus);
                     long timeout = kind.getValue().kind().settings().timeout().toMillis();
                     return new KindResource(kind.getKey(), count.workers(), count.failing(), count.paused(), timeout);
                 })
@@ -252,7 +252,7 @@ public record WorkersController(
                 sort.matches("[^,]*(,(asc|desc))?"),
                 "sort must be a field, optionally with asc or desc, such as name,asc");
         String field = sort.split(",", -1)[0];
-        List<String> fields = WorkerOrder.fields(WorkerEntry.TYPE);
+        List<String> fields = WorkerOrder.fields(WorkerEntry.SORT_KEYS);
         Assert.isTrue(fields.contains(field), "Workers are sorted by one of " + fields + ", not by '" + field + "'");
         int size = number("size", parameters.getOrDefault("size", "50"), 1, MAX_SIZE);
         int number = number("page", parameters.getOrDefault("page", "0"), 0, Integer.MAX_VALUE / size - 1);
@@ -301,8 +301,8 @@ public record WorkersController(
                 ? rosters.terminate(command, selection, now)
                 : rosters.change(
                         selection,
-                        part -> new WorkerCommand.SteerTasks(
-                                command, part, WorkerEntries.Steering.valueOf(action), now));
+                        part -> new WorkerCommand.SteerWorkers(
+                                command, part, WorkerRoster.Steering.valueOf(action), now));
         return json(Map.of("workers", changed));
     }
 

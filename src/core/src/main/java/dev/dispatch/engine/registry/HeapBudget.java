@@ -2,8 +2,9 @@ package dev.dispatch.engine.registry;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.worker.InsufficientMemoryException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -40,24 +41,24 @@ public final class HeapBudget {
     }
 
     /** {@code kinds} is read at each measurement. */
-    public static HeapBudget of(Instances centers, DispatchProperties properties, Collection<RosterClient> kinds) {
-        HeapCapacity capacity = new HeapCapacity(centers, properties);
+    public static HeapBudget of(Instances instances, DispatchProperties properties, Collection<RosterClient> kinds) {
+        HeapCapacity capacity = new HeapCapacity(instances, properties);
         long least = Runtime.getRuntime().maxMemory() / 8; // the estimate leaves nothing of a heap of 64 MB
         return new HeapBudget(() -> Math.max(least, capacity.bytes()), () -> used(kinds), System::nanoTime);
     }
 
     /** Leaves out kinds that do not answer at once: the change that follows reports that trouble. */
     private static long used(Collection<RosterClient> kinds) {
-        List<CompletableFuture<Map<Integer, WorkerEntries.Count>>> counts = kinds.stream()
+        List<CompletableFuture<Map<Integer, WorkerRoster.Count>>> counts = kinds.stream()
                 .map(client -> client.rosters()
-                        .submit(client.rosters().all(), new WorkerCommand.CountTasks())
+                        .submit(client.rosters().all(), new WorkerCommand.CountWorkers())
                         .toCompletableFuture()
                         .completeOnTimeout(Map.of(), 2, TimeUnit.SECONDS)
                         .exceptionally(failure -> Map.of()))
                 .toList();
         return counts.stream()
                 .flatMap(count -> count.join().values().stream())
-                .mapToLong(WorkerEntries.Count::bytes)
+                .mapToLong(WorkerRoster.Count::bytes)
                 .sum();
     }
 

@@ -8,6 +8,7 @@ import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.worker.InsufficientMemoryException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

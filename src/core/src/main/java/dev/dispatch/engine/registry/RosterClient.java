@@ -1,19 +1,18 @@
 package dev.dispatch.engine.registry;
 
-import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.engine.settings.Terms;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,8 +29,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.stereotype.Component;
 
 /**
  * Sends commands and queries to rosters, waits for the answers, and retries when members leave or do not answer. A retried command
@@ -39,10 +36,9 @@ import org.springframework.stereotype.Component;
  *
  * @param nanoTime of a simulation, or that of the system; {@code parkNanos} waits in the same time
  */
-@Component
 public record RosterClient(
         Rosters rosters,
-        Instances centers,
+        Instances instances,
         RosterMerges merges,
         DispatchProperties properties,
         LongSupplier nanoTime,
@@ -54,21 +50,8 @@ public record RosterClient(
 
     private static final String UNKNOWN = "the change may or may not have been made";
 
-    @Autowired
-    RosterClient(Rosters rosters, Instances centers, RosterMerges merges, DispatchProperties properties) {
-        this(rosters, centers, merges, properties, System::nanoTime, LockSupport::parkNanos);
-    }
-
-    /** The client of workers whose turns run once. */
-    public static RosterClient ofTasks(
-            HazelcastInstance hazelcast,
-            Instances centers,
-            String kind,
-            boolean stored,
-            DispatchProperties properties,
-            TaskFailures failures) {
-        Rosters rosters = new Rosters(hazelcast, centers, kind, stored);
-        return new RosterClient(rosters, centers, new RosterMerges(hazelcast, rosters, failures), properties);
+    public RosterClient(Rosters rosters, Instances instances, RosterMerges merges, DispatchProperties properties) {
+        this(rosters, instances, merges, properties, System::nanoTime, LockSupport::parkNanos);
     }
 
     @Override
@@ -86,7 +69,7 @@ public record RosterClient(
         return rosters.locate(worker);
     }
 
-    <R> R execute(int key, RosterCommand<R> command) {
+    public <R> R execute(int key, RosterCommand<R> command) {
         return Objects.requireNonNull(execute(Map.of(key, command)).get(key));
     }
 
@@ -122,13 +105,13 @@ public record RosterClient(
         }
         // a roster that has lost all its copies is loaded again, perhaps without the change
         if (!awaitLoaded(start, key, new RosterQuery.IsSaved(before))) {
-            throw new RegistryUnavailableException(
-                    "The heroes were loaded again from the store, or merged after a split; " + UNKNOWN, null);
+            throw new WorkersUnavailableException(
+                    "The workers were loaded again from the store, or merged after a split; " + UNKNOWN, null);
         }
     }
 
     /** Waits for any other idempotent change, with the same retries. */
-    <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> call) {
+    public <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> call) {
         int mergesBefore = merges.started();
         requireWritable();
         R answer = await(() -> {
@@ -152,18 +135,18 @@ public record RosterClient(
                 answers -> answers.size() == keys.size() || !rosters.areStored());
     }
 
-    /** Whether rosters may change now: there are enough centers, and this one does not merge with others. */
+    /** Whether rosters may change now: there are enough instances, and this one does not merge with others. */
     public boolean isWritable() {
-        return centers.areEnough() && !merges.inProgress();
+        return instances.areEnough() && !merges.inProgress();
     }
 
     public void close() {
-        merges.destroy();
+        merges.close();
     }
 
     /** Throws an exception if no change can be acknowledged now. */
-    void requireWritable() {
-        if (!centers.areEnough()) {
+    public void requireWritable() {
+        if (!instances.areEnough()) {
             throw tooFew("changes are refused until there are enough");
         }
         if (merges.inProgress()) {
@@ -172,12 +155,12 @@ public record RosterClient(
     }
 
     /**
-     * A command waits for its backups until unreachable members are removed, so it can be executed while too few centers are left. The other
+     * A command waits for its backups until unreachable members are removed, so it can be executed while too few instances are left. The other
      * side of a split may accept other changes, so it must not be acknowledged here. Neither must one during which a merge began: it may
      * be missing in the copies that are merged, or be executed on the other side, before the merge.
      */
     private void requireStillWritable(int mergesBefore) {
-        if (!centers.areEnough()) {
+        if (!instances.areEnough()) {
             throw tooFew(UNKNOWN);
         }
         if (merges.started() != mergesBefore) {
@@ -185,12 +168,13 @@ public record RosterClient(
         }
     }
 
-    private static RegistryUnavailableException merging(String effect) {
-        return new RegistryUnavailableException("This center rejoins the others after a split; " + effect, null);
+    private static WorkersUnavailableException merging(String effect) {
+        return new WorkersUnavailableException(
+                Terms.of("This instance rejoins the others after a split; ") + effect, null);
     }
 
-    private RegistryUnavailableException tooFew(String effect) {
-        return new RegistryUnavailableException(centers.shortage() + "; " + effect, null);
+    private WorkersUnavailableException tooFew(String effect) {
+        return new WorkersUnavailableException(instances.shortage() + "; " + effect, null);
     }
 
     private <R> R awaitLoaded(long start, int key, RosterQuery<R> query) {
@@ -200,13 +184,13 @@ public record RosterClient(
     private void pause(long start, String timedOut) {
         // before await() times out with a less precise message
         if (nanoTime.getAsLong() - start > TIMEOUT.toNanos() - ATTEMPT_TIMEOUT.toNanos()) {
-            throw new RegistryUnavailableException(timedOut, null);
+            throw new WorkersUnavailableException(timedOut, null);
         }
         parkNanos.accept(RETRY_DELAY.toNanos());
     }
 
     /** Waits for any other idempotent query, with the same retries. */
-    <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> call) {
+    public <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> call) {
         return await(nanoTime.getAsLong(), () -> Rosters.guarded(call), any -> true);
     }
 
@@ -226,14 +210,14 @@ public record RosterClient(
                 if (isLoaded.test(received)) {
                     return received;
                 }
-                pause(start, rosters.whyMissing());
+                pause(start, rosters.whyMissing);
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
-                    throw RegistryUnavailableException.leaving(e);
+                    throw Rosters.leaving(e);
                 }
                 if (e.getCause() instanceof NoDataMemberInClusterException
-                        && centers.self().state() != Instance.State.ACTIVE) {
-                    throw tooFew("resume or start a center");
+                        && instances.self().state() != Instance.State.ACTIVE) {
+                    throw tooFew(Terms.of("resume or start an instance"));
                 }
                 boolean membersLeave = e.getCause() instanceof IndeterminateOperationStateException
                         || e.getCause() instanceof LocalMemberResetException
@@ -244,7 +228,7 @@ public record RosterClient(
                 parkNanos.accept(RETRY_DELAY.toNanos());
             } catch (TimeoutException e) {
                 if (left <= ATTEMPT_TIMEOUT.toNanos()) {
-                    throw new RegistryUnavailableException(
+                    throw new WorkersUnavailableException(
                             "The cluster did not answer in time; the request may or may not have been executed", e);
                 }
                 // a slow answer to an earlier attempt is as good
@@ -252,7 +236,7 @@ public record RosterClient(
                 continue;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new RegistryUnavailableException("Interrupted; the request may or may not have been executed", e);
+                throw new WorkersUnavailableException("Interrupted; the request may or may not have been executed", e);
             }
             answer = call.get();
         }

@@ -3,15 +3,12 @@ package dev.dispatch.engine.registry;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
-import com.hazelcast.map.IMap;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.Roster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,40 +17,42 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.springframework.beans.factory.DisposableBean;
 import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
-import org.springframework.stereotype.Component;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Merges the rosters of this center, and then its planned terminations, into the cluster that it rejoins after a split, until their owners
+ * Merges the rosters of this instance, and then what depends on them, into the cluster that it rejoins after a split, until their owners
  * and backups acknowledge it. Merging twice changes nothing.
  *
  * <p>Hazelcast merges them once as well. What fails then, such as when the link breaks again, is gone: terminated workers would be back,
  * and acknowledged ones lost.
  *
- * <p>Until all are merged, {@link RosterClient} acknowledges no changes here. The copies would miss them before the center has rejoined.
- * Afterwards they could hit an older worker of the same name, which the other side still has. If several centers rejoin together, a center may
+ * <p>Until all are merged, {@link RosterClient} acknowledges no changes here. The copies would miss them before the instance has rejoined.
+ * Afterwards they could hit an older worker of the same name, which the other side still has. If several instances rejoin together, an instance may
  * acknowledge a change to a roster that its owner has copied milliseconds before; only Hazelcast merges that change.
  */
-@Component
-class RosterMerges implements LifecycleListener, DisposableBean {
+public class RosterMerges implements LifecycleListener, AutoCloseable {
     private static final int RETRY_SECONDS = 1;
     private static final int TIMEOUT_SECONDS = 10;
 
     private final Rosters rosters;
-    private final IMap<UUID, PlannedTermination> plans;
+    private final Supplier<List<Supplier<CompletionStage<Boolean>>>> dependents;
     private final ErrorHandler failures;
     private final Queue<Supplier<CompletionStage<Boolean>>> unmerged = new ConcurrentLinkedQueue<>();
-    private final Queue<Supplier<CompletionStage<Boolean>>> unmergedPlans = new ConcurrentLinkedQueue<>();
+    private final Queue<Supplier<CompletionStage<Boolean>>> unmergedDependents = new ConcurrentLinkedQueue<>();
     private final AtomicInteger started = new AtomicInteger();
     private volatile boolean rejoining;
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(task -> new Thread(task, "roster-merges"));
 
-    RosterMerges(HazelcastInstance hazelcast, Rosters rosters, TaskFailures failures) {
+    /** {@code dependents} copies other data of this member, and returns an idempotent merge for each entry. */
+    public RosterMerges(
+            HazelcastInstance hazelcast,
+            Rosters rosters,
+            Supplier<List<Supplier<CompletionStage<Boolean>>>> dependents,
+            TaskFailures failures) {
         this.rosters = rosters;
-        this.plans = hazelcast.getMap(PlannedTerminations.MAP);
+        this.dependents = dependents;
         this.failures = failures.of("merge");
         hazelcast.getLifecycleService().addLifecycleListener(this);
         var unused =
@@ -65,9 +64,9 @@ class RosterMerges implements LifecycleListener, DisposableBean {
         return started.get();
     }
 
-    /** Whether this center is rejoining a cluster, or has data that is not merged into it yet. */
-    boolean inProgress() {
-        return rejoining || !unmerged.isEmpty() || !unmergedPlans.isEmpty();
+    /** Whether this instance is rejoining a cluster, or has data that is not merged into it yet. */
+    public boolean inProgress() {
+        return rejoining || !unmerged.isEmpty() || !unmergedDependents.isEmpty();
     }
 
     /** Called by the thread that merges, before it empties this member and after it has rejoined. */
@@ -78,7 +77,7 @@ class RosterMerges implements LifecycleListener, DisposableBean {
                 rejoining = true;
                 started.incrementAndGet();
                 rosters.own().forEach(key -> logged(() -> copy(key)).run());
-                logged(this::copyPlans).run();
+                logged(() -> unmergedDependents.addAll(dependents.get())).run();
             }
             case MERGED, MERGE_FAILED -> {
                 rejoining = false;
@@ -95,20 +94,14 @@ class RosterMerges implements LifecycleListener, DisposableBean {
         }
     }
 
-    private void copyPlans() {
-        plans.getAll(plans.localKeySet())
-                .forEach((id, plan) ->
-                        unmergedPlans.add(() -> plans.submitToKey(id, new PlannedTermination.MergeTermination(plan))));
-    }
-
     private void mergeAll() {
         int merge = started.get(); // before the check
         if (rejoining) {
             return; // this member would merge them into its own map, which it is about to empty
         }
         send(unmerged, merge);
-        if (unmerged.isEmpty()) { // a plan that is due applies to all rosters
-            send(unmergedPlans, merge);
+        if (unmerged.isEmpty()) { // a dependent may apply to all rosters
+            send(unmergedDependents, merge);
         }
     }
 
@@ -131,7 +124,7 @@ class RosterMerges implements LifecycleListener, DisposableBean {
     }
 
     @Override
-    public void destroy() {
+    public void close() {
         thread.shutdownNow();
     }
 }

@@ -1,6 +1,9 @@
 package dev.dispatch.engine.registry;
 
 import com.hazelcast.cluster.Member;
+import com.hazelcast.config.InMemoryFormat;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
@@ -9,22 +12,17 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Kind;
-import dev.dispatch.engine.roster.MembershipView;
-import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.TurnReport;
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.StoreLocation;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.engine.settings.Terms;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,50 +34,46 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.stereotype.Component;
 
 /**
  * All rosters of the cluster, one per partition. The key of a roster is the smallest number that hashes to its partition. A worker
  * belongs to the roster of the partition of its name, and lives at the owner of that partition.
  */
-@Component
 public class Rosters {
-    static final String MAP = "rosters";
-
-    /** The beginning of the names of all other maps, before that of the kind. */
-    static final String TASK_MAPS = "workers.";
-
     private final IMap<Integer, Roster> map;
     private final PartitionService partitions;
-    private final Instances centers;
-    private final @Nullable Kind<?> kind;
+    private final Instances instances;
+    final String whyMissing;
     private final boolean stored;
     private final Map<Integer, Integer> keyOfPartition = new HashMap<>();
     private final Set<Integer> keys;
     private volatile boolean complete;
 
-    @Autowired
-    Rosters(HazelcastInstance hazelcast, Instances centers, Kind<?> kind, DispatchProperties properties) {
-        this(hazelcast, centers, MAP, kind, StoreLocation.of(properties).isPresent());
-    }
-
-    /** The rosters of workers whose turns run once. */
-    Rosters(HazelcastInstance hazelcast, Instances centers, String kind, boolean stored) {
-        this(hazelcast, centers, TASK_MAPS + kind, null, stored);
-    }
-
-    private Rosters(
-            HazelcastInstance hazelcast, Instances centers, String map, @Nullable Kind<?> kind, boolean stored) {
+    /**
+     * The rosters in a map.
+     *
+     * @param stored whether they are loaded from a store, and saved in it
+     * @param whyMissing says to users why a roster has no answer
+     */
+    public Rosters(HazelcastInstance hazelcast, Instances instances, String map, boolean stored, String whyMissing) {
         this.map = hazelcast.getMap(map);
         this.partitions = hazelcast.getPartitionService();
-        this.centers = centers;
-        this.kind = kind;
+        this.instances = instances;
         this.stored = stored;
+        this.whyMissing = whyMissing;
         for (int key = 0; keyOfPartition.size() < partitions.getPartitions().size(); key++) {
             keyOfPartition.putIfAbsent(partitions.getPartition(key).getPartitionId(), key);
         }
         this.keys = Set.copyOf(keyOfPartition.values());
+    }
+
+    /** The configuration of maps of rosters; the name can have a wildcard. */
+    public static MapConfig mapConfig(String name, int backups, Class<? extends RosterMergePolicy> mergePolicy) {
+        return new MapConfig(name)
+                .setInMemoryFormat(InMemoryFormat.OBJECT)
+                .setBackupCount(backups)
+                .setStatisticsEnabled(false)
+                .setMergePolicyConfig(new MergePolicyConfig(mergePolicy.getName(), 1));
     }
 
     /** The keys of all rosters. */
@@ -87,40 +81,22 @@ public class Rosters {
         return keys;
     }
 
-    /** The keys of the rosters that this center owns. A local read. */
+    /** The keys of the rosters that this instance owns. A local read. */
     public Set<Integer> own() {
         return keys.stream()
                 .filter(key -> owner(key).filter(Member::localMember).isPresent())
                 .collect(Collectors.toSet());
     }
 
-    /**
-     * Takes due turns in these rosters. The stage completes when the owners have done so; backups follow asynchronously, so that
-     * a slow one does not delay the next turns. Rosters that have moved to another center meanwhile do not answer.
-     *
-     * @param members moves the homes of these rosters here; null for rosters that are at home
-     */
-    public CompletionStage<Map<Integer, TurnReport>> takeTurns(
-            Set<Integer> keys, Placement here, @Nullable MembershipView members) {
-        return submit(
-                keys,
-                new RosterCommand.Beat(
-                        new RosterCommand.TakeTurns(here, members, Objects.requireNonNull(kind), !stored)));
-    }
-
     /** Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done the same. */
-    public CompletionStage<WorkerEntries.Answer> exchange(int key, WorkerEntries.Exchange exchange) {
-        WorkerCommand.HandOut command = new WorkerCommand.HandOut(new WorkerCommand.ExchangeTasks(exchange, !stored));
+    public CompletionStage<WorkerRoster.Answer> exchange(int key, WorkerRoster.Exchange exchange) {
+        WorkerCommand.HandOut command = new WorkerCommand.HandOut(new WorkerCommand.ExchangeTurns(exchange, !stored));
         return submit(key, command).thenApplyAsync(command::answer, Runnable::run);
     }
 
     /** Asks for the sizes, deadlines and homes of rosters. Those that do not exist yet have no answer. */
     public CompletionStage<Map<Integer, RosterQuery.SweepReport>> sweep(Set<Integer> keys) {
-        return submit(keys, sweep());
-    }
-
-    RosterQuery.Sweep sweep() {
-        return new RosterQuery.Sweep(centers.self().id());
+        return submit(keys, new RosterQuery.Sweep(instances.self().id()));
     }
 
     /** Asks for changes that are not saved yet, at most so many of each roster. Rosters that are not loaded have no answer. */
@@ -128,12 +104,12 @@ public class Rosters {
         return submit(keys, new RosterQuery.FindUnsaved(limit));
     }
 
-    /** Asks the rosters at other centers, which do not answer a center that they have removed. */
+    /** Asks the rosters at other instances, which do not answer an instance that they have removed. */
     public CompletionStage<?> askOthers() {
         Set<Integer> others = new HashSet<>(all());
         others.removeAll(own());
         return others.isEmpty()
-                ? CompletableFuture.failedStage(new IllegalStateException("No other center has rosters"))
+                ? CompletableFuture.failedStage(new IllegalStateException(Terms.of("No other instance has rosters")))
                 : sweep(others);
     }
 
@@ -142,9 +118,9 @@ public class Rosters {
         return submit(key, new RosterCommand.LoadRoster(roster));
     }
 
-    /** Records that this center has saved a roster, and answers whether this was recorded; see {@link Roster#markSaved}. */
+    /** Records that this instance has saved a roster, and answers whether this was recorded; see {@link Roster#markSaved}. */
     public CompletionStage<@Nullable Boolean> markSaved(int key, long position, boolean all) {
-        return submit(key, new RosterCommand.MarkSaved(centers.self().id(), position, all));
+        return submit(key, new RosterCommand.MarkSaved(instances.self().id(), position, all));
     }
 
     /** Whether rosters are loaded from a store, and saved in it. */
@@ -153,7 +129,7 @@ public class Rosters {
     }
 
     /**
-     * Whether all rosters have been loaded since this center started; always true without a store. Until then, this method asks their
+     * Whether all rosters have been loaded since this instance started; always true without a store. Until then, this method asks their
      * owners, and waits for a second at most.
      */
     public boolean wereLoaded() {
@@ -174,13 +150,18 @@ public class Rosters {
         return guarded(() -> map.submitToKeys(keys, processor));
     }
 
-    <R extends @Nullable Object> CompletionStage<R> submit(int key, EntryProcessor<Integer, Roster, R> processor) {
+    public <R extends @Nullable Object> CompletionStage<R> submit(
+            int key, EntryProcessor<Integer, Roster, R> processor) {
         return guarded(() -> map.submitToKey(key, processor));
     }
 
     /** A copy of a roster, from its owner; null if it does not exist yet. */
     public @Nullable Roster copy(int key) {
         return map.get(key);
+    }
+
+    static WorkersUnavailableException leaving(Exception cause) {
+        return new WorkersUnavailableException(Terms.of("This instance is leaving; use another one"), cause);
     }
 
     /** Turns an exception of the call itself into a failed stage. */
@@ -198,27 +179,22 @@ public class Rosters {
             return Objects.requireNonNull(
                     keyOfPartition.get(partitions.getPartition(name).getPartitionId()));
         } catch (HazelcastInstanceNotActiveException e) {
-            throw RegistryUnavailableException.leaving(e);
+            throw leaving(e);
         }
     }
 
-    /** Groups names by the key of their roster. */
-    Map<Integer, List<String>> byKey(List<String> names) {
-        return names.stream().collect(Collectors.groupingBy(this::key));
-    }
-
-    Optional<Member> owner(int key) {
+    public Optional<Member> owner(int key) {
         try {
             return Optional.ofNullable(partitions.getPartition(key).getOwner());
         } catch (HazelcastInstanceNotActiveException e) {
-            return Optional.empty(); // this center has left
+            return Optional.empty(); // this instance has left
         }
     }
 
-    /** Says where a worker lives, as far as this center knows. A local read. */
+    /** Says where a worker lives, as far as this instance knows. A local read. */
     public LocatedWorker locate(WorkerSnapshot worker) {
-        UUID center = ownerId(key(worker.name()));
-        return new LocatedWorker(worker, center, city(center));
+        UUID member = ownerId(key(worker.name()));
+        return new LocatedWorker(worker, member, city(member));
     }
 
     /** The city where the workers of a roster live. A local read. */
@@ -226,22 +202,15 @@ public class Rosters {
         return city(ownerId(key));
     }
 
-    /** Why a roster has no answer. */
-    String whyMissing() {
-        return kind != null
-                ? "The heroes are not loaded yet"
-                : "The instance where this worker belongs has not loaded it yet, or lacks its kind";
-    }
-
     public String ownCity() {
-        return centers.self().city();
+        return instances.self().city();
     }
 
     private UUID ownerId(int key) {
-        return owner(key).map(Member::getUuid).orElseGet(() -> centers.self().id());
+        return owner(key).map(Member::getUuid).orElseGet(() -> instances.self().id());
     }
 
-    private String city(UUID center) {
-        return centers.cityOf(center).orElse("unknown");
+    private String city(UUID member) {
+        return instances.cityOf(member).orElse("unknown");
     }
 }

@@ -5,11 +5,11 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.Roster.Slice;
-import dev.dispatch.engine.roster.StateType;
+import dev.dispatch.engine.roster.SortKeys;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  *
  * @param deepPages has one permit, which returns after a pause: deep pages must leave processor time for turns
  */
-public record WorkerPager(Rosters rosters, RosterClient client, StateType<?> states, Semaphore deepPages) {
+public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sortKeys, Semaphore deepPages) {
     private record Part(List<LocatedWorker> workers, long matching) {}
 
     private static final int SAMPLE_STEP = 100;
@@ -45,11 +45,11 @@ public record WorkerPager(Rosters rosters, RosterClient client, StateType<?> sta
     /** More would occupy the threads that refresh the pages of all viewers. */
     private static final int MAX_WAITING = 2;
 
-    public WorkerPager(Rosters rosters, RosterClient client, StateType<?> states) {
-        this(rosters, client, states, new Semaphore(1, true));
+    public WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sortKeys) {
+        this(rosters, client, sortKeys, new Semaphore(1, true));
     }
 
-    /** Throws {@link RegistryUnavailableException} if too many others wait for deep pages. */
+    /** Throws {@link WorkersUnavailableException} if too many others wait for deep pages. */
     public WorkerPage page(WorkerQuery query, int number, int size) {
         long offset = (long) number * size;
         if (offset < DEEP) {
@@ -57,13 +57,13 @@ public record WorkerPager(Rosters rosters, RosterClient client, StateType<?> sta
         }
         try {
             if (deepPages.getQueueLength() >= MAX_WAITING || !deepPages.tryAcquire(MAX_WAIT.toMillis(), MILLISECONDS)) {
-                throw new RegistryUnavailableException(
+                throw new WorkersUnavailableException(
                         "Other pages far from the beginning are being searched; retry, or search for a part of the name",
                         null);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw RegistryUnavailableException.leaving(e);
+            throw Rosters.leaving(e);
         }
         long start = System.nanoTime();
         try {
@@ -170,7 +170,7 @@ public record WorkerPager(Rosters rosters, RosterClient client, StateType<?> sta
     }
 
     private Comparator<WorkerSnapshot> order(WorkerQuery query) {
-        Comparator<WorkerSnapshot> ascending = query.order().comparator(states);
+        Comparator<WorkerSnapshot> ascending = query.order().comparator(sortKeys);
         return query.descending() ? ascending.reversed() : ascending;
     }
 

@@ -1,4 +1,4 @@
-/** The registry of workers: the replicated rosters, the client which calls them, and planned terminations. */
+/** The replicated rosters, and the client that calls them: retries, merges, pages and the limit of the heaps. */
 @NullMarked
 package dev.dispatch.engine.registry;
 

@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The members of the cluster, as one center sees them at one moment. It is sent with a beat, so all replicas of a roster record
+ * The members of the cluster, as one member sees them at one moment. It is sent with a command, so all replicas of a roster record
  * the same reason for a move.
  *
  * @param leaving members which have announced a graceful shutdown, whether or not they are still present
@@ -12,17 +12,17 @@ import java.util.UUID;
  * @param merged former ids of present members: a member that merges back after a split gets a new id
  */
 public record MembershipView(Set<UUID> present, Set<UUID> leaving, Set<UUID> drained, Set<UUID> merged) {
-    /** Why workers no longer live at a center. */
-    public Placement.Reason whyMovedFrom(UUID center) {
-        if (leaving.contains(center)) {
+    /** Why workers no longer live at a member. */
+    public Placement.Reason whyMovedFrom(UUID member) {
+        if (leaving.contains(member)) {
             return Placement.Reason.LEAVE;
         }
-        if (drained.contains(center) && present.contains(center)) {
+        if (drained.contains(member) && present.contains(member)) {
             return Placement.Reason.DRAIN;
         }
-        if (merged.contains(center)) {
+        if (merged.contains(member)) {
             return Placement.Reason.MERGE;
         }
-        return present.contains(center) ? Placement.Reason.REBALANCE : Placement.Reason.CRASH;
+        return present.contains(member) ? Placement.Reason.REBALANCE : Placement.Reason.CRASH;
     }
 }

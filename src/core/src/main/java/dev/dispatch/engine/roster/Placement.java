@@ -5,10 +5,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A center where workers live or lived.
+ * A member where workers live or lived.
  *
  * @param city kept here because the member may be gone
- * @param since the time of the center's first beat for these workers
+ * @param since the time of the member's first look at these workers
  * @param reason why they moved there; null if they did not move, or the reason is unknown
  */
 public record Placement(
@@ -17,23 +17,23 @@ public record Placement(
         this(centerId, city, since, null);
     }
 
-    Placement withReason(@Nullable Reason other) {
+    public Placement withReason(@Nullable Reason other) {
         return new Placement(centerId, city, since, other);
     }
 
     /** Why workers move. */
     public enum Reason {
-        /** Their center was lost. */
+        /** Their member was lost. */
         CRASH,
-        /** Their center left. */
+        /** Their member left. */
         LEAVE,
-        /** Their center was drained. */
+        /** Their member was drained. */
         DRAIN,
-        /** Their center is still in the cluster; for example, another center has joined. */
+        /** Their member is still in the cluster; for example, another member has joined. */
         REBALANCE,
-        /** Their center has merged back after a split. Meanwhile, both sides may have moved them. */
+        /** Their member has merged back after a split. Meanwhile, both sides may have moved them. */
         MERGE,
-        /** A reason that only newer centers know. */
+        /** A reason that only newer members know. */
         OTHER
     }
 }

@@ -28,13 +28,13 @@ final class PlacementHistory {
         return epoch;
     }
 
-    /** The latest last; empty before the first beat. */
+    /** The latest last; empty until the roster has a home. */
     List<Placement> all() {
         return List.copyOf(placements);
     }
 
-    boolean isAt(UUID center) {
-        return !placements.isEmpty() && current().centerId().equals(center);
+    boolean isAt(UUID member) {
+        return !placements.isEmpty() && current().centerId().equals(member);
     }
 
     /** Start of the current placement; {@link Instant#EPOCH} if there is none. */
@@ -47,7 +47,7 @@ final class PlacementHistory {
     }
 
     /**
-     * Moves the roster to another center, and returns the previous placement; null if there was none, or it was the same center
+     * Moves the roster to another member, and returns the previous placement; null if there was none, or it was the same member
      * before a merge.
      *
      * @param members determine the reason; may be null for the first placement
@@ -62,7 +62,7 @@ final class PlacementHistory {
         if (members != null
                 && members.merged().contains(previous.centerId())
                 && previous.city().equals(next.city())) {
-            // the same center under a new id is no move
+            // the same member under a new id is no move
             placements.set(
                     placements.size() - 1,
                     new Placement(next.centerId(), previous.city(), previous.since(), previous.reason()));

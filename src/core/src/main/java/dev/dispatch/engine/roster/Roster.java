@@ -1,32 +1,32 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workers of one partition, which live and move together, with placements to fence stale beats, processed
- * commands to deduplicate retries, and tombstones for merges.
+ * The workers of one partition, which live and move together, with placements to fence a former home, processed
+ * commands to deduplicate retries, and tombstones for merges. A subclass says how turns are taken.
  *
  * <p>Every change is a deterministic function of the roster and the arguments, so replicas that replay the same changes are
  * equal. Not thread-safe: a roster is confined to its partition thread.
  */
-public final class Roster {
+public abstract class Roster {
     /** The deadline of a roster without workers. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    private static final long RETRY_MILLIS = 1_000;
-
-    final WorkerColumns workers;
+    private final WorkerColumns workers;
     private final PlacementHistory placements = new PlacementHistory();
-    final Tombstones terminated = new Tombstones(Tombstone.Cause.TERMINATED);
-    private final Tombstones fallen = new Tombstones(Tombstone.Cause.FALLEN);
+    private final Map<Tombstone.Cause, Tombstones> tombstones = new EnumMap<>(Tombstone.Cause.class);
     final ProcessedCommands processed = new ProcessedCommands();
-    private final WorkerEntries tasks;
 
     /** Null without a store. */
     @Nullable
@@ -67,14 +67,25 @@ public final class Roster {
         }
     }
 
-    public Roster(StateType<?> states) {
-        this.workers = new WorkerColumns(states);
-        this.tasks = new WorkerEntries(this);
+    protected Roster(WorkerColumns workers) {
+        this.workers = workers;
+        for (Tombstone.Cause cause : Tombstone.Cause.values()) {
+            tombstones.put(cause, new Tombstones(cause));
+        }
     }
 
-    /** What only workers have whose turns run once. */
-    public WorkerEntries tasks() {
-        return tasks;
+    /** A roster of the same class, without workers and without a store. */
+    protected abstract Roster empty();
+
+    /** Adds what only the subclass has of one side of a merge. */
+    protected void addMerged(Roster side) {}
+
+    /** Called before a command removes a worker. */
+    protected void beforeTermination(int slot) {}
+
+    /** When a worker needs attention; not before its deadline, and {@link #NEVER} if that depends on something else than time. */
+    protected long dueAt(int slot) {
+        return workers.nextTurnAt[slot];
     }
 
     public int size() {
@@ -82,14 +93,12 @@ public final class Roster {
     }
 
     /**
-     * A roster whose changes are to be saved in a store.
+     * Lists the changes of a new roster from now on, which are to be saved in a store.
      *
      * @param position where positions of changes start; higher than any position of an earlier roster of the same workers
      */
-    public static Roster stored(StateType<?> states, long position) {
-        Roster roster = new Roster(states);
-        roster.changes = new ChangeLog(position);
-        return roster;
+    public void listChangesFrom(long position) {
+        changes = new ChangeLog(position);
     }
 
     /** Adds a worker from the store, which must be the latest of its name. Those that ended first must come first. */
@@ -97,18 +106,9 @@ public final class Roster {
         if (worker.lives()) {
             workers.add(worker, epoch());
         } else {
-            (worker.cause() == Tombstone.Cause.FALLEN ? fallen : terminated).add(worker);
+            tombstones(Objects.requireNonNullElse(worker.cause(), Tombstone.Cause.TERMINATED))
+                    .add(worker);
         }
-    }
-
-    /** Takes all turns that are due at {@code until}, and then moves all deadlines by {@code shiftMillis}. */
-    public void replay(long until, long shiftMillis, Kind<?> kind) {
-        RosterBeat<?> beat = new RosterBeat<>(kind, changes);
-        long next;
-        do {
-            next = beat.run(workers, fallen, until);
-        } while (next <= until);
-        workers.shift(shiftMillis);
     }
 
     /** The changes that are not saved in the store yet, at most {@code limit} of them; none without a store. */
@@ -150,17 +150,18 @@ public final class Roster {
         return slot == NameIndex.ABSENT ? null : workers.saved(slot);
     }
 
-    int epoch() {
+    /** How often the roster has moved. */
+    public int epoch() {
         return placements.epoch();
     }
 
-    /** Whether this center is the home of the roster. */
-    public boolean isAt(UUID center) {
-        return placements.isAt(center);
+    /** Whether this member is the home of the roster. */
+    public boolean isAt(UUID member) {
+        return placements.isAt(member);
     }
 
-    /** The last placements, the latest last; empty before the first beat. */
-    List<Placement> placements() {
+    /** The last placements, the latest last; empty until it has a home. */
+    public List<Placement> placements() {
         return placements.all();
     }
 
@@ -179,17 +180,23 @@ public final class Roster {
     }
 
     private @Nullable Tombstone tombstone(String name) {
-        Tombstone a = fallen.find(name);
-        Tombstone b = terminated.find(name);
-        return a == null || b == null ? (a == null ? b : a) : Tombstone.later(a, b);
+        Tombstone latest = null;
+        for (Tombstones each : tombstones.values()) {
+            Tombstone found = each.find(name);
+            if (found != null) {
+                latest = latest == null ? found : Tombstone.later(latest, found);
+            }
+        }
+        return latest;
+    }
+
+    Tombstones tombstones(Tombstone.Cause cause) {
+        return Objects.requireNonNull(tombstones.get(cause));
     }
 
     /** Enlists workers whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
-    public int enlist(UUID command, List<String> names, long now, Kind<?> kind) {
-        return enlist(command, names, now, (name, at) -> WorkerSnapshot.enlisted(name, at, kind));
-    }
-
-    int enlist(UUID command, Collection<String> names, long now, BiFunction<String, Long, WorkerSnapshot> newcomer) {
+    protected final int enlist(
+            UUID command, Collection<String> names, long now, BiFunction<String, Long, WorkerSnapshot> newcomer) {
         Integer answer = processed.answerTo(command, now);
         if (answer != null) {
             return answer;
@@ -231,76 +238,51 @@ public final class Roster {
         }
         List<Integer> slots = selection.slots(workers);
         for (int slot : slots) {
-            tasks.orphan(slot);
-            terminated.end(workers, slot, Math.max(now, workers.enlistedAt[slot]), changes);
+            beforeTermination(slot);
+            end(slot, Tombstone.Cause.TERMINATED, Math.max(now, workers.enlistedAt[slot]));
         }
-        // afterwards, because an empty roster may get no beat that would drop what is over the limit
+        // afterwards, because an empty roster may get no other command that would drop what is over the limit
         expireTombstones(now);
         return processed.record(command, slots.size(), now);
     }
 
-    /** Drops what has expired, and moves the roster to the center of the exchange. */
-    void beginExchange(WorkerEntries.Exchange exchange, long now) {
+    /** Removes a worker, whose slot the last one gets, and keeps its tombstone. */
+    public final void end(int slot, Tombstone.Cause cause, long at) {
+        WorkerSnapshot ended = workers.saved(slot).ended(cause, at);
+        if (changes != null) {
+            changes.add(ended.name(), ended, workers.size());
+        }
+        tombstones(cause).add(ended);
+        workers.remove(slot);
+    }
+
+    /** Drops tombstones and answers whose time is over. */
+    protected final void expire(long now) {
         expireTombstones(now);
         processed.expire(now);
-        if (exchange.request() != null && !isAt(exchange.here().centerId())) {
-            placements.moveTo(exchange.here(), null);
-        }
+    }
+
+    /** See {@link PlacementHistory#moveTo}. */
+    protected final @Nullable Placement moveTo(Placement here, @Nullable MembershipView members) {
+        return placements.moveTo(here, members);
     }
 
     /**
-     * When the next beat is due, in epoch milliseconds: at the next turn or, without workers, when tombstones or answers expire;
+     * When the roster needs attention next, in epoch milliseconds: at the next turn or, without workers, when tombstones or answers expire;
      * {@link #NEVER} if there are none.
      */
-    public long nextBeatAt() {
+    public long nextDueAt() {
         long next = workers.size() > 0 ? NEVER : nextExpiry();
         for (int slot = 0; slot < workers.size(); slot++) {
             if (workers.nextTurnAt[slot] < next) {
-                next = Math.min(next, tasks.dueAt(slot));
+                next = Math.min(next, dueAt(slot));
             }
         }
         return next;
     }
 
     private long nextExpiry() {
-        return Math.min(processed.lastExpiry(), Math.min(terminated.lastExpiry(), fallen.lastExpiry()));
-    }
-
-    /**
-     * Takes due turns, at most one per worker; a worker with several overdue turns takes the next one in the next beat. If {@code
-     * here} is another center than before, the roster moves there. Without {@code members} it does nothing then: a center gives them
-     * until one of its beats is answered, and again if it finds that it is not the home.
-     *
-     * <p>An exception becomes part of the report, next to the turns before it: otherwise one roster would fail the beat of all. All
-     * replicas stop at the same place. Due turns are retried a second later.
-     *
-     * @param here the center that sends the beat, and owns the roster; {@code since} is the time of the beat
-     * @param members determines the reason for a move; null if the roster is expected to be at home
-     */
-    public TurnReport takeTurns(Placement here, @Nullable MembershipView members, Kind<?> kind) {
-        RosterBeat<?> beat = new RosterBeat<>(kind, changes);
-        try {
-            return takeTurns(beat, here, members);
-        } catch (OutOfMemoryError e) {
-            throw e; // ends this member
-        } catch (RuntimeException | Error e) {
-            beat.fail(e);
-            return beat.report(workers.size(), here.since().toEpochMilli() + RETRY_MILLIS, null);
-        }
-    }
-
-    private TurnReport takeTurns(RosterBeat<?> beat, Placement here, @Nullable MembershipView members) {
-        boolean moves = !placements.isAt(here.centerId());
-        if (moves && !placements.isEmpty() && members == null) {
-            return beat.report(workers.size(), nextBeatAt(), null);
-        }
-        boolean hadWorkers = workers.size() > 0;
-        long now = here.since().toEpochMilli();
-        expireTombstones(now);
-        processed.expire(now);
-        long next = beat.run(workers, fallen, now);
-        Placement previous = moves ? placements.moveTo(here, members) : null;
-        return beat.report(workers.size(), workers.size() > 0 ? next : nextExpiry(), hadWorkers ? previous : null);
+        return tombstones.values().stream().mapToLong(Tombstones::lastExpiry).reduce(processed.lastExpiry(), Math::min);
     }
 
     /** The first workers of a query. */
@@ -315,25 +297,29 @@ public final class Roster {
 
     /**
      * Merges the two sides of a split brain. Of two workers of one name, the one that enlisted later replaces the other. A worker that
-     * ended on one side is gone; else the state with more turns wins, as the other is only behind. The epoch decides where the
+     * ended on one side is gone; else its later state wins. The epoch decides where the
      * roster lives, but nothing about workers.
      *
      * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order.
      */
-    public static Roster merge(Roster a, Roster b) {
-        Roster merged = new Roster(a.workers.type);
+    @SuppressWarnings("unchecked") // as empty() says
+    public static <R extends Roster> R merge(R a, R b) {
+        Roster merged = a.empty();
+        merged.addBoth(a, b);
+        return (R) merged;
+    }
+
+    private void addBoth(Roster a, Roster b) {
         PlacementHistory latest = PlacementHistory.latest(a.placements, b.placements);
-        merged.placements.load(latest.epoch(), latest.all());
+        placements.load(latest.epoch(), latest.all());
         for (Roster side : List.of(a, b)) {
-            merged.terminated.addAll(side.terminated);
-            merged.fallen.addAll(side.fallen);
-            merged.processed.addAll(side.processed);
-            merged.tasks.addExchanges(side.tasks);
+            tombstones.forEach((cause, each) -> each.addAll(side.tombstones(cause)));
+            processed.addAll(side.processed);
+            addMerged(side);
         }
-        merged.changes = ChangeLog.merge(a.changes, b.changes);
-        merged.addLiving(a);
-        merged.addLiving(b);
-        return merged;
+        changes = ChangeLog.merge(a.changes, b.changes);
+        addLiving(a);
+        addLiving(b);
     }
 
     private void addLiving(Roster side) {
@@ -355,9 +341,8 @@ public final class Roster {
         return last == null ? Long.MIN_VALUE : last.enlistedAt();
     }
 
-    void expireTombstones(long now) {
-        terminated.expire(now);
-        fallen.expire(now);
+    private void expireTombstones(long now) {
+        tombstones.values().forEach(each -> each.expire(now));
     }
 
     private WorkerSnapshot snapshot(int slot) {
@@ -374,32 +359,27 @@ public final class Roster {
                 Arrays.copyOf(workers.enlistedInEpoch, size),
                 Arrays.copyOf(workers.nextTurnAt, size),
                 Arrays.copyOf(workers.enlistedAt, size),
-                Arrays.copyOf(workers.states, size * workers.type.width()),
-                workers.ofTasks ? tasks.columns() : null,
-                terminated.columns(),
-                fallen.columns(),
+                tombstoneColumns(Tombstone.Cause.TERMINATED),
                 processed.ids(),
                 processed.times(),
                 processed.values(),
                 changes == null ? null : changes.columns());
     }
 
-    /**
-     * Restores a roster from a snapshot, whose arrays become part of the roster.
-     *
-     * @param states of workers whose turns are replayed
-     */
-    public static Roster of(StateType<?> states, RosterSnapshot snapshot) {
-        Roster roster = new Roster(snapshot.tasks() == null ? states : WorkerEntry.TYPE);
-        roster.placements.load(snapshot.epoch(), snapshot.placements());
-        roster.workers.load(snapshot);
-        roster.terminated.load(snapshot.terminated());
-        roster.fallen.load(snapshot.fallen());
-        roster.processed.load(snapshot.commands(), snapshot.commandsAt(), snapshot.answers());
-        if (snapshot.tasks() != null) {
-            roster.tasks.load(snapshot.tasks());
-        }
-        roster.changes = ChangeLog.of(snapshot.changes());
-        return roster;
+    protected final TombstoneColumns tombstoneColumns(Tombstone.Cause cause) {
+        return tombstones(cause).columns();
+    }
+
+    /** Fills a new roster from a snapshot, whose arrays become part of the roster. */
+    protected final void load(RosterSnapshot snapshot) {
+        placements.load(snapshot.epoch(), snapshot.placements());
+        workers.load(snapshot);
+        load(Tombstone.Cause.TERMINATED, snapshot.terminated());
+        processed.load(snapshot.commands(), snapshot.commandsAt(), snapshot.answers());
+        changes = ChangeLog.of(snapshot.changes());
+    }
+
+    protected final void load(Tombstone.Cause cause, TombstoneColumns columns) {
+        tombstones(cause).load(columns);
     }
 }

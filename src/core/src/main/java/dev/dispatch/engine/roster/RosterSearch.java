@@ -33,7 +33,7 @@ final class RosterSearch {
         this.ranks = query.order().ranks(workers);
         WorkerSnapshot last = query.after();
         this.after =
-                last == null ? null : new Found(query.order().rank(workers.type, last), last.name(), NameIndex.ABSENT);
+                last == null ? null : new Found(query.order().rank(workers.keys, last), last.name(), NameIndex.ABSENT);
     }
 
     /** The first workers in the order of the query. Uses memory for {@code limit} of them only. */

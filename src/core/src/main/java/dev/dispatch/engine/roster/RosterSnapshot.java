@@ -5,11 +5,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a roster in columns, as it is sent to another replica. All columns of workers have the same length; {@code states} has
- * {@link StateType#width} numbers for each worker. All columns of commands have the same length, and so have those of each
- * {@link TombstoneColumns}.
+ * A copy of what all rosters have, as it is sent to another replica. All columns of workers have the same length. So have those of
+ * commands, and those of each {@link TombstoneColumns}.
  *
- * @param tasks instead of {@code states} if turns run once; else null
+ *
  * @param commandsAt when each command was executed, in epoch milliseconds
  * @param changes what the store does not have yet; null without a store
  */
@@ -22,30 +21,13 @@ public record RosterSnapshot(
         int[] enlistedInEpoch,
         long[] nextTurnAt,
         long[] enlistedAt,
-        int[] states,
-        @Nullable TaskColumns tasks,
+
         TombstoneColumns terminated,
-        TombstoneColumns fallen,
+
         List<UUID> commands,
         long[] commandsAt,
         int[] answers,
         @Nullable ChangeColumns changes) {
-    /**
-     * The states of workers whose turns run once.
-     *
-     * @param orphans the names of terminated workers of which an attempt still runs
-     * @param processes those that exchange with the roster, with the first token of the latest {@code exchanges}
-     */
-    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    public record TaskColumns(
-            WorkerEntry[] states,
-            String[] orphans,
-            WorkerEntry.Attempt[] attempts,
-            UUID[] processes,
-            long[] exchanges,
-            boolean isOutnumbered,
-            boolean isMerged) {}
-
     /** Tombstones, the oldest first. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record TombstoneColumns(String[] names, long[] at, long[] enlistedAt, int[] turns) {}

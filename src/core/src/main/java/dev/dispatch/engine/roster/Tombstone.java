@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.Objects;
 
 /**
- * The end of a worker. Together with the name and the rules, it is enough to replay all turns of the worker.
+ * The end of a worker.
  *
  * @param at in epoch milliseconds, as is {@code enlistedAt}
  */
@@ -14,14 +14,16 @@ public record Tombstone(Cause cause, long at, long enlistedAt, int turns) {
             .thenComparingInt(Tombstone::turns)
             .thenComparing(Tombstone::cause);
 
-    /** Accepts a cause that only newer centers know. */
+    /** Accepts a cause that only newer members know. */
     public Tombstone {
         cause = Objects.requireNonNullElse(cause, Cause.TERMINATED);
     }
 
     /** Why a worker is gone. */
     public enum Cause {
+        /** A replayed turn has ended it. The name is part of the protocol and of stores. */
         FALLEN,
+
         TERMINATED
     }
 

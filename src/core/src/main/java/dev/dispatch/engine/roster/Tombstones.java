@@ -27,16 +27,6 @@ final class Tombstones extends ExpiringMap<String, Tombstone> {
         put(ended.name(), new Tombstone(cause, ended.endedAt(), ended.enlistedAt(), ended.turns()));
     }
 
-    /** Removes a worker from a roster, and adds its tombstone. {@code changes} records what is to be saved; null without a store. */
-    void end(WorkerColumns workers, int slot, long at, @Nullable ChangeLog changes) {
-        WorkerSnapshot ended = workers.saved(slot).ended(cause, at);
-        if (changes != null) {
-            changes.add(ended.name(), ended, workers.size());
-        }
-        add(ended);
-        workers.remove(slot);
-    }
-
     /** The tombstone of the last worker of this name. */
     @Nullable
     Tombstone find(String name) {

@@ -1,72 +1,56 @@
 package dev.dispatch.engine.roster;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.IntToLongFunction;
 
 /**
- * Workers in arrays of primitives, 149 to 161 bytes per superhero including its name. A slot is a row. Slots are dense, so a beat is
- * one scan over {@link #nextTurnAt}: a few microseconds for 4,000 workers, without a priority queue to maintain.
+ * Workers in arrays of primitives. A slot is a row. Slots are dense, so finding due turns is one scan over {@link #nextTurnAt}: a few
+ * microseconds for 4,000 workers, without a priority queue to maintain. A subclass adds the columns of the states.
  */
-final class WorkerColumns {
+public abstract class WorkerColumns {
     private static final int MIN_LENGTH = 8;
 
-    String[] name = new String[0];
-    int[] turns = {};
-    int[] enlistedInEpoch = {};
-    long[] nextTurnAt = {};
-    long[] enlistedAt = {};
+    public String[] name = new String[0];
+    public int[] turns = {};
+    public int[] enlistedInEpoch = {};
+    public long[] nextTurnAt = {};
+    public long[] enlistedAt = {};
 
-    /** What {@link TurnRandom} needs of name and enlistment, because looking at a name costs more than the rest of a turn. */
-    long[] seed = {};
-
-    /** The states, one after the other; see {@link #state}. */
-    int[] states = {};
-
-    /** The states if {@link #ofTasks}; else empty. */
-    WorkerEntry[] tasks = {};
-
-    final StateType<?> type;
-
-    /** Whether turns run once, so that each state is a {@link WorkerEntry}. */
-    final boolean ofTasks;
-
+    final SortKeys<?> keys;
     private int size;
     private final NameIndex index = new NameIndex();
 
-    WorkerColumns(StateType<?> type) {
-        this.type = type;
-        this.ofTasks = type.width() == 0;
+    protected WorkerColumns(SortKeys<?> keys) {
+        this.keys = keys;
     }
 
-    int size() {
+    protected abstract Record state(int slot);
+
+    /** Sets the state of a new worker, whose other columns are set. */
+    protected abstract void setState(int slot, Record state);
+
+    /** {@code from} is of the same class. */
+    protected abstract void copyState(WorkerColumns from, int fromSlot, int slot);
+
+    protected abstract void resizeStates(int capacity);
+
+    /** Whether another replica, of the same class, has a later state of the same worker. */
+    protected abstract boolean isBehind(int slot, WorkerColumns other, int otherSlot);
+
+    /** Frees what a slot held that is no longer used. */
+    protected void clearState(int slot) {}
+
+    /** One of the {@link SortKeys} in each slot. */
+    protected IntToLongFunction numbers(String key) {
+        return slot -> keys.number(key, state(slot));
+    }
+
+    public final int size() {
         return size;
     }
 
     int find(String worker) {
         return index.find(worker, name);
-    }
-
-    Record state(int slot) {
-        return ofTasks ? tasks[slot] : type.read(states, slot * type.width());
-    }
-
-    void setState(int slot, Record state) {
-        if (ofTasks) {
-            tasks[slot] = (WorkerEntry) state;
-        } else {
-            type.write(state, states, slot * type.width());
-        }
-    }
-
-    /** One of the numbers of {@link StateType} in each slot. */
-    IntToLongFunction numbers(String field) {
-        int place = List.copyOf(type.numbers().keySet()).indexOf(field);
-        int width = type.width();
-        // the components come first, in the order of the row
-        return 0 <= place && place < width
-                ? slot -> states[slot * width + place]
-                : slot -> type.number(field, state(slot));
     }
 
     /** Adds a worker whose name is not present yet. */
@@ -84,14 +68,14 @@ final class WorkerColumns {
         }
         name[size] = worker;
         enlistedAt[size] = enlisted;
-        seed[size] = TurnRandom.seed(worker, enlisted);
+
         index.add(size, name);
         return size++;
     }
 
     /** Adds a worker of another replica whose name is not present yet. */
     void add(WorkerColumns from, int fromSlot) {
-        copyState(from, fromSlot, add(from.name[fromSlot], from.enlistedAt[fromSlot]));
+        copy(from, fromSlot, add(from.name[fromSlot], from.enlistedAt[fromSlot]));
     }
 
     /** The worker of a slot, in a roster with this epoch that is at home since then. */
@@ -114,12 +98,6 @@ final class WorkerColumns {
         return snapshot(slot, enlistedInEpoch[slot], 0);
     }
 
-    void shift(long millis) {
-        for (int slot = 0; slot < size; slot++) {
-            nextTurnAt[slot] += millis;
-        }
-    }
-
     /** Removes a worker and moves the last one into its slot. */
     void remove(int slot) {
         index.remove(slot, name);
@@ -127,53 +105,30 @@ final class WorkerColumns {
         if (slot != last) {
             index.move(last, slot, name);
             name[slot] = name[last];
-            copyState(this, last, slot);
+            copy(this, last, slot);
         }
         name[last] = null;
-        if (ofTasks) {
-            tasks[last] = null;
-        }
+        clearState(last);
         if (name.length > MIN_LENGTH && size < name.length / 4) {
             resize(size + Math.max(MIN_LENGTH, size >> 2));
         }
     }
 
     /** Copies everything except the name. */
-    void copyState(WorkerColumns from, int fromSlot, int slot) {
+    private void copy(WorkerColumns from, int fromSlot, int slot) {
         turns[slot] = from.turns[fromSlot];
         enlistedInEpoch[slot] = from.enlistedInEpoch[fromSlot];
         nextTurnAt[slot] = from.nextTurnAt[fromSlot];
         enlistedAt[slot] = from.enlistedAt[fromSlot];
-        seed[slot] = from.seed[fromSlot];
-        int width = type.width();
-        System.arraycopy(from.states, fromSlot * width, states, slot * width, width);
-        if (width == 0) {
-            tasks[slot] = from.tasks[fromSlot];
-        }
-    }
-
-    /** Whether another replica has a later worker of the same name, or a later state of the same worker. */
-    private boolean isBehind(int slot, WorkerColumns other, int otherSlot) {
-        if (enlistedAt[slot] != other.enlistedAt[otherSlot]) {
-            return enlistedAt[slot] < other.enlistedAt[otherSlot];
-        }
-        if (ofTasks) {
-            int order = WorkerEntry.ORDER.compare(tasks[slot], other.tasks[otherSlot]);
-            return order == 0 ? nextTurnAt[slot] > other.nextTurnAt[otherSlot] : order < 0;
-        }
-        if (turns[slot] != other.turns[otherSlot]) {
-            return turns[slot] < other.turns[otherSlot];
-        }
-        // one command may have enlisted the worker on both sides, at different epochs
-        return enlistedInEpoch[slot] > other.enlistedInEpoch[otherSlot];
+        copyState(from, fromSlot, slot);
     }
 
     /** Keeps the later of two replicas of a worker, or of two workers of the same name. */
     void merge(int slot, WorkerColumns other, int otherSlot) {
         boolean isSame = enlistedAt[slot] == other.enlistedAt[otherSlot];
         int most = Math.max(turns[slot], other.turns[otherSlot]);
-        if (isBehind(slot, other, otherSlot)) {
-            copyState(other, otherSlot, slot);
+        if (isSame ? isBehind(slot, other, otherSlot) : enlistedAt[slot] < other.enlistedAt[otherSlot]) {
+            copy(other, otherSlot, slot);
         }
         if (isSame) {
             turns[slot] = most; // the id of a turn that either side has completed never returns
@@ -186,9 +141,7 @@ final class WorkerColumns {
         enlistedInEpoch = Arrays.copyOf(enlistedInEpoch, capacity);
         nextTurnAt = Arrays.copyOf(nextTurnAt, capacity);
         enlistedAt = Arrays.copyOf(enlistedAt, capacity);
-        seed = Arrays.copyOf(seed, capacity);
-        states = Arrays.copyOf(states, Math.multiplyExact(capacity, type.width()));
-        tasks = Arrays.copyOf(tasks, ofTasks ? capacity : 0);
+        resizeStates(capacity);
     }
 
     void load(RosterSnapshot snapshot) {
@@ -197,11 +150,11 @@ final class WorkerColumns {
         enlistedInEpoch = snapshot.enlistedInEpoch();
         nextTurnAt = snapshot.nextTurnAt();
         enlistedAt = snapshot.enlistedAt();
-        states = snapshot.states();
+
         size = name.length;
-        seed = new long[size];
+
         for (int slot = 0; slot < size; slot++) {
-            seed[slot] = TurnRandom.seed(name[slot], enlistedAt[slot]);
+
             index.add(slot, name);
         }
     }

@@ -10,7 +10,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a roster keeps of a worker whose turns run once, besides its name and deadline. An attempt of a turn runs in one process, and the
+ * What a roster keeps of a worker of an application, besides its name and deadline. An attempt of a turn runs in one process, and the
  * roster commits its result. Partition threads never decode the state. Times are in epoch milliseconds.
  *
  * @param state as the application encodes it
@@ -47,7 +47,7 @@ public record WorkerEntry(
     private static final long HOLD_AFTER_LOSSES_MILLIS = 10_000;
 
     static final Comparator<WorkerEntry> ORDER = Comparator.comparingLong(WorkerEntry::version)
-            .thenComparingLong(task -> task.attempt == null ? 0 : task.attempt.token())
+            .thenComparingLong(entry -> entry.attempt == null ? 0 : entry.attempt.token())
             .thenComparing(WorkerEntry::state, Arrays::compare)
             .thenComparing(WorkerEntry::paused)
             .thenComparingLong(WorkerEntry::heldUntil)
@@ -57,17 +57,17 @@ public record WorkerEntry(
             .thenComparingInt(WorkerEntry::edit)
             .thenComparingInt(WorkerEntry::losses)
             .thenComparingInt(WorkerEntry::tookMillis)
-            .thenComparing(task -> String.valueOf(task.failure));
+            .thenComparing(entry -> String.valueOf(entry.failure));
 
-    public static final StateType<WorkerEntry> TYPE = StateType.ofObjects(
+    public static final SortKeys<WorkerEntry> SORT_KEYS = new SortKeys<>(
             WorkerEntry.class,
             Map.of(
                     "failures",
                     WorkerEntry::failedAttempts,
                     "health",
-                    task -> -task.failedAttempts(), // failing ones first, and names from A to Z
+                    entry -> -entry.failedAttempts(), // failing ones first, and names from A to Z
                     "paused",
-                    task -> task.paused ? 1 : 0));
+                    entry -> entry.paused ? 1 : 0));
 
     /**
      * The failed attempts of a turn.
@@ -115,17 +115,22 @@ public record WorkerEntry(
         }
     }
 
-    /** A new task. */
+    /** The entry of a new worker. */
     public WorkerEntry(byte[] state, Deadline first, long now) {
         this(state, now, NO_TURN, 0, 0, false, 0, null, null, first.schedule(), first.plannedAt(), 0);
+    }
+
+    /** The entry of a worker of a {@link WorkerRoster}. */
+    public static WorkerEntry of(WorkerSnapshot worker) {
+        return (WorkerEntry) worker.state();
     }
 
     /** Compares the state by content, so that an owner and its backups find the same duplicates in a merge. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof WorkerEntry task
-                && ORDER.compare(this, task) == 0
-                && Objects.equals(attempt, task.attempt);
+        return other instanceof WorkerEntry entry
+                && ORDER.compare(this, entry) == 0
+                && Objects.equals(attempt, entry.attempt);
     }
 
     @Override
@@ -133,7 +138,7 @@ public record WorkerEntry(
         return Long.hashCode(version);
     }
 
-    /** Tells whether the task has changed. The version alone does not: both sides of a split can reach the same one. */
+    /** Tells whether the worker has changed. The version alone does not: both sides of a split can reach the same one. */
     public long revision() {
         return version ^ ((long) Arrays.hashCode(state) << Integer.SIZE);
     }
@@ -255,7 +260,7 @@ public record WorkerEntry(
         return with(nextVersion, tookMillis, 0, nowPaused, 0, failure, attempt);
     }
 
-    /** A task with the same state and schedule. */
+    /** An entry with the same state and schedule. */
     private WorkerEntry with(
             long nextVersion,
             int took,

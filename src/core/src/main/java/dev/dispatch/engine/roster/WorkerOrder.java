@@ -13,13 +13,13 @@ public record WorkerOrder(String field) {
     private static final String NEXT_TURN = "nextTurnAt";
     static final Comparator<String> BY_NAME = String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
 
-    /** The fields by which workers with these states can be sorted. */
-    public static List<String> fields(StateType<?> states) {
-        return Stream.concat(Stream.of(NAME.field, CENTER.field, TURNS, NEXT_TURN), states.numbers().keySet().stream())
+    /** The fields by which workers with these keys can be sorted. */
+    public static List<String> fields(SortKeys<?> keys) {
+        return Stream.concat(Stream.of(NAME.field, CENTER.field, TURNS, NEXT_TURN), keys.numbers().keySet().stream())
                 .toList();
     }
 
-    /** The key of each slot. It ignores the center, which is the same for all workers of a roster. */
+    /** The key of each slot. It ignores the member, which is the same for all workers of a roster. */
     IntToLongFunction ranks(WorkerColumns workers) {
         return switch (field) {
             case "name", "center" -> slot -> 0;
@@ -29,18 +29,18 @@ public record WorkerOrder(String field) {
         };
     }
 
-    long rank(StateType<?> states, WorkerSnapshot worker) {
+    long rank(SortKeys<?> keys, WorkerSnapshot worker) {
         return switch (field) {
             case "name", "center" -> 0;
             case TURNS -> worker.turns();
             case NEXT_TURN -> worker.nextTurnAt();
-            default -> states.number(field, worker.state());
+            default -> keys.number(field, worker.state());
         };
     }
 
     /** Compares workers of any rosters. For {@link #CENTER} it compares names only: a snapshot does not say where the worker lives. */
-    public Comparator<WorkerSnapshot> comparator(StateType<?> states) {
-        return Comparator.<WorkerSnapshot>comparingLong(worker -> rank(states, worker))
+    public Comparator<WorkerSnapshot> comparator(SortKeys<?> keys) {
+        return Comparator.<WorkerSnapshot>comparingLong(worker -> rank(keys, worker))
                 .thenComparing(WorkerSnapshot::name, BY_NAME);
     }
 }

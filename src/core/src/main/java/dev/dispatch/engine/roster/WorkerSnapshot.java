@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * @param name unique in the cluster
  * @param turns how many it has taken
  * @param nextTurnAt when its next turn is due
- * @param epoch how often it has moved to another center; a store does not keep this
+ * @param epoch how often it has moved to another member; a store does not keep this
  * @param homedAt when it last moved, or when it enlisted if it never did
  * @param endedAt when it fell or was terminated; 0 while it lives
  * @param cause why it is gone; null while it lives, or if the cause is unknown
@@ -33,11 +33,6 @@ public record WorkerSnapshot(
             long endedAt,
             Tombstone.@Nullable Cause cause) {
         this(name, state, enlistedAt, turns, nextTurnAt, 0, enlistedAt, endedAt, cause);
-    }
-
-    /** A new worker. */
-    public static WorkerSnapshot enlisted(String name, long now, Kind<?> kind) {
-        return new WorkerSnapshot(name, kind.initial(), now, 0, kind.dueAt(now, 0), 0, null);
     }
 
     public boolean lives() {

@@ -1,4 +1,4 @@
-/** The workers of one partition, in plain Java. It knows no kind of workers; see {@link dev.dispatch.engine.roster.Kind}. */
+/** The workers of one partition, in plain Java: names, deadlines, placements, changes to save, and merges. */
 @NullMarked
 package dev.dispatch.engine.roster;
 

@@ -26,13 +26,19 @@ public final class InvalidSettingsException extends StartRefusedException {
             Integer.class, "a whole number",
             double.class, "a number",
             Duration.class, "a duration such as 100ms or 4s",
-            DataSize.class, "a size such as 64KB",
-            PortRange.class, "at most 100 ports, such as 4900-4920");
+            DataSize.class, "a size such as 64KB");
 
     /** A setting that breaks a rule; {@code value} is null if it does not matter. */
     record Violation(String property, @Nullable Object value, String rule) {
         Violation {
             value = SECRETS.contains(property) ? "***" : value;
+        }
+    }
+
+    /** Thrown by the type of a setting that refuses a value. The message is a text such as "must be positive". */
+    public static final class Rule extends IllegalArgumentException {
+        public Rule(String rule) {
+            super(rule);
         }
     }
 
@@ -57,7 +63,9 @@ public final class InvalidSettingsException extends StartRefusedException {
         return new InvalidSettingsException(
                 failure.getName().toString(),
                 property == null ? null : property.getValue(),
-                rule(failure.getTarget().getType().toClass()));
+                NestedExceptionUtils.getRootCause(failure) instanceof Rule rule
+                        ? String.valueOf(rule.getMessage())
+                        : rule(failure.getTarget().getType().toClass()));
     }
 
     private static String rule(Class<?> type) {

@@ -6,15 +6,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where heroes are kept when the last center stops: in a PostgreSQL database, or in an SQLite file of this machine.
+ * Where workers are kept when the last instance stops: in a PostgreSQL database, or in an SQLite file of this machine.
  *
  * @param url of the database; null for a file
  * @param file null for a database
  */
 public record StoreLocation(@Nullable String url, @Nullable Path file) {
     /**
-     * Empty without a store. By default, centers on loopback have a file. Beyond loopback there is none by default, and SQLite is
-     * refused, as centers of other machines cannot share the file.
+     * Empty without a store. By default, instances on loopback have a file. Beyond loopback there is none by default, and SQLite is
+     * refused, as instances of other machines cannot share the file.
      */
     public static Optional<StoreLocation> of(DispatchProperties properties) {
         DispatchProperties.Store store = properties.store();
@@ -29,8 +29,8 @@ public record StoreLocation(@Nullable String url, @Nullable Path file) {
             throw new InvalidSettingsException(
                     "dispatch.store.type",
                     "sqlite",
-                    "needs a loopback DISPATCH_BIND_ADDRESS, as all centers share a "
-                            + "file; set DISPATCH_STORE_URL to a PostgreSQL database instead");
+                    Terms.of("needs a loopback dispatch.bind-address, as all instances share a ")
+                            + Terms.of("file; set dispatch.store.url to a PostgreSQL database instead"));
         }
         String cluster = properties.cluster().name().replaceAll("[^\\p{L}\\p{N}._-]", "_");
         String file = store.file() == null ? "data/" + cluster + ".db" : store.file();

@@ -37,9 +37,10 @@ public final class UnknownSettings {
         settings.warn(environment);
     }
 
-    static void warnInCenter(Environment environment) {
+    /** For a program without kinds; {@code own} are its other settings, by their names after {@code dispatch.}. */
+    public static void warnInProgram(Environment environment, List<String> own) {
         UnknownSettings settings = new UnknownSettings(List.of());
-        settings.add(DISPATCH, List.of("store")); // short for store.type
+        settings.add(DISPATCH, own);
         settings.warn(environment);
     }
 

@@ -1,4 +1,4 @@
-/** The settings of a center, and the checks that refuse a start. */
+/** The settings of the engine, and the checks that refuse a start. */
 @NullMarked
 package dev.dispatch.engine.settings;
 

@@ -17,17 +17,17 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The database of the store: its transactions and its schema. A failure becomes a {@link StoreException}. */
-class Database {
+public class Database {
     /** The newest migration. */
     private static final int VERSION = 1;
 
     private static final int TRIES = 20;
     private static final Duration PAUSE = Duration.ofMillis(250);
 
-    final Dialect dialect;
+    public final Dialect dialect;
 
     /** The file or URL, for messages. */
-    final String place;
+    public final String place;
 
     private final DataSource dataSource;
     private final String cluster;
@@ -37,18 +37,18 @@ class Database {
      *
      * @param cluster the name of the cluster, which must be that of the database
      */
-    Database(DataSource dataSource, Dialect dialect, String place, String cluster) {
+    public Database(DataSource dataSource, Dialect dialect, String place, String cluster) {
         this.dataSource = dataSource;
         this.dialect = dialect;
         this.place = place;
         this.cluster = cluster;
     }
 
-    <T> T read(Function<JdbcTemplate, T> statements) {
+    public <T> T read(Function<JdbcTemplate, T> statements) {
         return run("BEGIN", statements);
     }
 
-    <T> T write(Function<JdbcTemplate, T> statements) {
+    public <T> T write(Function<JdbcTemplate, T> statements) {
         return run(dialect.beginWrite, statements);
     }
 
@@ -75,7 +75,7 @@ class Database {
     }
 
     /** Runs statements on one connection, without the two round trips of a transaction. */
-    <T> T query(Function<JdbcTemplate, T> statements) {
+    public <T> T query(Function<JdbcTemplate, T> statements) {
         try (Connection connection = dataSource.getConnection();
                 AutoCommit autoCommit = new AutoCommit(connection, connection.getAutoCommit())) {
             autoCommit.enable();
@@ -121,14 +121,14 @@ class Database {
 
     /** Why the database rejects a row; null if the whole store has failed. */
     @Nullable
-    String rejection(StoreException failure) {
+    public String rejection(StoreException failure) {
         return failure.getCause() instanceof SQLException cause && dialect.rejectsRow(cause)
                 ? Dialect.message(cause)
                 : null;
     }
 
     /** Checks the whole database. */
-    void requireSound() {
+    public void requireSound() {
         read(dialect::defect).ifPresent(defect -> {
             throw new StoreException(Dialect.DAMAGED.formatted(place, defect), true);
         });
@@ -140,7 +140,7 @@ class Database {
      * @throws StoreException permanent if the file is not a database or damaged, of another program, of another cluster or of a later version
      *     of Dispatch, or if it cannot be used for another lasting reason; nothing is changed then
      */
-    void migrate() {
+    public void migrate() {
         // At most starts there is nothing to do, and Flyway alone would take half a second of processor time
         if (read(this::requireOwnTables) < VERSION) {
             requireSound();
@@ -188,7 +188,7 @@ class Database {
      * Runs the migrations of a folder, which {@code history} lists. Tries several times, because other centers may do the same at the same
      * moment.
      */
-    void migrate(String folder, String history) {
+    public void migrate(String folder, String history) {
         FluentConfiguration flyway = Flyway.configure()
                 .locations("classpath:dispatch/db/%s/%s"
                         .formatted(folder, dialect.name().toLowerCase(Locale.ROOT)))

@@ -13,7 +13,7 @@ import org.springframework.jdbc.core.PreparedStatementCallback;
 import org.sqlite.SQLiteErrorCode;
 
 /** How SQLite and PostgreSQL differ. */
-enum Dialect {
+public enum Dialect {
     // Locks the file at once, so that a transaction never fails halfway because another center writes
     SQLITE("BEGIN IMMEDIATE", "SELECT name FROM sqlite_master WHERE type = 'table'", "") {
         @Override
@@ -31,7 +31,7 @@ enum Dialect {
         }
 
         @Override
-        void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+        public void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
             List<String> parameters = Collections.nCopies(table.columns().size(), "?");
             jdbc.execute(table.sql("VALUES", parameters), (PreparedStatementCallback<int[]>) statement -> {
                 for (@Nullable Object[] row : rows) {
@@ -91,7 +91,7 @@ enum Dialect {
 
         /** By one statement with an array for each column, which is faster than a batch. */
         @Override
-        void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+        public void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
             List<@Nullable Object[]> columns = IntStream.range(
                             0, table.columns().size())
                     .mapToObj(column -> rows.stream().map(row -> row[column]).toArray())
@@ -133,7 +133,7 @@ enum Dialect {
     };
 
     /** A statement that inserts or replaces rows. */
-    interface Upsert {
+    public interface Upsert {
         List<String> columns();
 
         /** The statement for the rows that {@code source} makes of a parameter for each column. */
@@ -141,20 +141,21 @@ enum Dialect {
     }
 
     // Each with the place of the store, and then the message of the database
-    static final String DAMAGED = "%s is damaged (%s); restore a backup, or move it away to begin without heroes";
-    static final String NOT_WRITABLE =
+    public static final String DAMAGED =
+            "%s is damaged (%s); restore a backup, or move it away to begin without heroes";
+    public static final String NOT_WRITABLE =
             "%s cannot be written (%s); its folder must exist, and this user needs the right to write the file and its folder";
     private static final String LOCKED = "%s is locked by another program";
     private static final String DISK_FULL = "The disk of %s is full; free some space";
 
     /** Begins a transaction that writes. */
-    final String beginWrite;
+    public final String beginWrite;
 
     /** Selects the names of all tables. */
-    final String selectTables;
+    public final String selectTables;
 
     /** Ends a query that locks its rows and leaves out those of other transactions, so that it cannot deadlock. */
-    final String skipLocked;
+    public final String skipLocked;
 
     Dialect(String beginWrite, String selectTables, String skipLocked) {
         this.beginWrite = beginWrite;
@@ -171,7 +172,7 @@ enum Dialect {
     abstract void prepare(JdbcTemplate jdbc, String place);
 
     /** Saves rows with distinct keys. */
-    abstract void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows);
+    public abstract void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows);
 
     /** Whether a save may have failed only because of one of its rows. */
     abstract boolean rejectsRow(SQLException failure);
@@ -180,7 +181,7 @@ enum Dialect {
     abstract @Nullable String remedy(SQLException failure);
 
     /** Says in one line what failed, and how to mend it. */
-    StoreException explain(String place, SQLException failure) {
+    public StoreException explain(String place, SQLException failure) {
         String remedy = remedy(failure);
         String text = remedy == null ? "%s failed: %s" : remedy;
         boolean permanent = remedy != null && !remedy.equals(LOCKED);
@@ -188,7 +189,7 @@ enum Dialect {
     }
 
     /** The message of the database in one line. */
-    static String message(SQLException failure) {
+    public static String message(SQLException failure) {
         return line(String.valueOf(failure.getMessage()));
     }
 

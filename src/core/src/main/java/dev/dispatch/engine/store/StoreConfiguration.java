@@ -1,9 +1,6 @@
 package dev.dispatch.engine.store;
 
-import com.hazelcast.config.MapConfig;
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.roster.Kind;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.StoreLocation;
@@ -17,17 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
 import org.postgresql.ds.PGSimpleDataSource;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.util.FileSystemUtils;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteConfig.SynchronousMode;
 import org.sqlite.SQLiteDataSource;
 import org.sqlite.SQLiteJDBCLoader;
 
-@Configuration(proxyBeanMethods = false)
-class StoreConfiguration {
-    static final int MAX_CONNECTIONS = 4;
+public class StoreConfiguration {
+    public static final int MAX_CONNECTIONS = 4;
 
     /** The setting of SQLite's driver for the folder in which it unpacks the native library. */
     private static final String LIBRARY_FOLDER = "org.sqlite.tmpdir";
@@ -37,39 +31,13 @@ class StoreConfiguration {
     /** How long a center waits while another one writes. */
     private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(10);
 
-    @Bean
-    MemberConfigCustomizer runData() {
-        return config -> config.addMapConfig(new MapConfig(ClusterRun.MAP).setBackupCount(MapConfig.MAX_BACKUP_COUNT));
-    }
-
-    /** Not used without a store: beans are fixed when the jar is built, and only the settings say whether there is one. */
-    @Bean
-    HikariDataSource storeConnections(DispatchProperties properties) {
-        if (properties.store().url() != null) {
-            AnonymousTimeZone.hideDefault();
-        }
-        return StoreLocation.of(properties)
-                .map(location -> connect(location, properties.store()))
-                .orElseGet(HikariDataSource::new);
-    }
-
-    static HikariDataSource connect(StoreLocation location, DispatchProperties.Store settings) {
+    public static HikariDataSource connect(StoreLocation location, DispatchProperties.Store settings) {
         return location.file() != null
                 ? sqlite(location.file())
                 : postgresql(String.valueOf(location.url()), settings.username(), settings.password());
     }
 
-    @Bean
-    HeroDatabase heroDatabase(HikariDataSource storeConnections, DispatchProperties properties, Kind<?> kind) {
-        return new HeroDatabase(
-                storeConnections,
-                properties.store().url() != null ? Dialect.POSTGRESQL : Dialect.SQLITE,
-                StoreLocation.of(properties).map(StoreLocation::toString).orElse("none"),
-                properties.cluster().name(),
-                kind);
-    }
-
-    static HikariDataSource sqlite(Path file) {
+    public static HikariDataSource sqlite(Path file) {
         // Early, because the failure of a connection would not say the reason
         loadSqlite();
         SQLiteConfig config = new SQLiteConfig();
@@ -121,7 +89,7 @@ class StoreConfiguration {
         }
     }
 
-    static HikariDataSource postgresql(String url, @Nullable String user, @Nullable String password) {
+    public static HikariDataSource postgresql(String url, @Nullable String user, @Nullable String password) {
         // The driver logs a malformed URL, and the parameters may hold a password
         boolean malformed =
                 url.matches("[^?/]*//[^?/]*@.*") || Driver.parseURL(url.replaceAll("\\?.*", ""), null) == null;

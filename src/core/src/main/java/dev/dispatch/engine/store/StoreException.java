@@ -4,20 +4,20 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /** The store failed. The message says in one line why, and what to do about it. */
-class StoreException extends RuntimeException {
+public class StoreException extends RuntimeException {
     private final boolean permanent;
 
-    StoreException(String message, boolean permanent) {
+    public StoreException(String message, boolean permanent) {
         this(message, permanent, null);
     }
 
-    StoreException(String message, boolean permanent, @Nullable SQLException cause) {
+    public StoreException(String message, boolean permanent, @Nullable SQLException cause) {
         super(message, cause);
         this.permanent = permanent;
     }
 
     /** Whether the same attempt will fail until somebody mends the store. A start is refused then. */
-    boolean isPermanent() {
+    public boolean isPermanent() {
         return permanent;
     }
 }

@@ -22,7 +22,7 @@ import org.springframework.stereotype.Component;
  * on with the old one, and all that they save would be gone after the last center has stopped. Not thread-safe.
  */
 @Component
-class StoreFile {
+public class StoreFile {
     private static final Logger log = LoggerFactory.getLogger(StoreFile.class);
 
     private final @Nullable Path file;
@@ -33,18 +33,18 @@ class StoreFile {
 
     private boolean incomplete;
 
-    StoreFile(DispatchProperties properties, HikariDataSource storeConnections) {
+    public StoreFile(DispatchProperties properties, HikariDataSource storeConnections) {
         this.file = StoreLocation.of(properties).map(StoreLocation::file).orElse(null);
         this.connections = storeConnections;
     }
 
     /** Whether the file was deleted or replaced, and this center has not saved all its heroes again since. */
-    boolean isIncomplete() {
+    public boolean isIncomplete() {
         return incomplete;
     }
 
     /** This center has saved all its heroes. */
-    void complete() {
+    public void complete() {
         incomplete = false;
     }
 
@@ -54,7 +54,7 @@ class StoreFile {
      * @param creates whether this center may create the file; all others wait for it
      * @throws StoreException if another center must act first
      */
-    void reopenIfReplaced(boolean creates) {
+    public void reopenIfReplaced(boolean creates) {
         if (file == null) {
             return;
         }

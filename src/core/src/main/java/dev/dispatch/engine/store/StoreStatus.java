@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
 @Component
 public class StoreStatus {
     /** Shorter troubles are normal, such as a restart of the database, or the time to save a huge batch. */
-    static final Duration TOLERANCE = Duration.ofSeconds(30);
+    public static final Duration TOLERANCE = Duration.ofSeconds(30);
 
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
@@ -32,7 +32,7 @@ public class StoreStatus {
     private volatile @Nullable String failure;
     private volatile long failingSince;
 
-    StoreStatus(MeterRegistry registry) {
+    public StoreStatus(MeterRegistry registry) {
         errors = Counter.builder("dispatch.store.errors")
                 .description("Failed attempts to use the store")
                 .register(registry);
@@ -58,7 +58,7 @@ public class StoreStatus {
         return isSafe(System.nanoTime());
     }
 
-    boolean isSafe(long now) {
+    public boolean isSafe(long now) {
         boolean behind = isLongAgo(unsavedSince, now) || isLongAgo(keptUpAt, now);
         return !behind && rejected == 0 && (failure == null || now - failingSince <= TOLERANCE.toNanos());
     }
@@ -88,7 +88,7 @@ public class StoreStatus {
         return failure;
     }
 
-    synchronized void report(Map<?, UnsavedChanges> rosters, int rejectedHeroes, long now) {
+    public synchronized void report(Map<?, UnsavedChanges> rosters, int rejectedHeroes, long now) {
         Map<Object, Mark> next = new HashMap<>();
         rosters.forEach((roster, changes) -> {
             if (changes.waiting() > 0 || changes.incomplete()) {
@@ -105,18 +105,18 @@ public class StoreStatus {
     }
 
     /** From the first call on, the store is behind unless the next one follows in time: a thread that hangs reports nothing else. */
-    void keptUp(long now) {
+    public void keptUp(long now) {
         keptUpAt = now;
     }
 
-    void succeeded() {
+    public void succeeded() {
         if (failure != null) {
             log.info("The store answers again; saving {} changes", unsaved);
             failure = null;
         }
     }
 
-    void failed(String reason) {
+    public void failed(String reason) {
         errors.increment();
         if (failure == null) {
             failingSince = System.nanoTime();

@@ -1,11 +1,9 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.RosterStore.await;
-
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Loads and saves the rosters of all kinds together. Round trips to the database and to other instances grow with the number of rows, not
  * with that of rosters. Not thread-safe.
  */
-final class WorkerRosters {
+public final class WorkerRosters {
     private final Map<String, Rosters> kinds;
     private final WorkerTable table;
     private final Runnable progress;
@@ -72,7 +71,7 @@ final class WorkerRosters {
         table.load(ids, System.currentTimeMillis(), loaded -> {
             List<CompletionStage<Boolean>> answers = new ArrayList<>();
             loaded.forEach((id, roster) -> answers.add(rosters(id.kind()).load(id.key(), roster)));
-            answers.forEach(RosterStore::await);
+            answers.forEach(WorkerRosters::await);
             progress.run();
             return !isCancelled.getAsBoolean();
         });
@@ -157,7 +156,7 @@ final class WorkerRosters {
         UnsavedChanges listed = roster.unsaved(Integer.MAX_VALUE);
         Stream<WorkerSnapshot> unlisted = roster.living().stream()
                 .filter(worker ->
-                        listed.incomplete() || worker.nextTurnAt() <= now + 2 * WorkerEntries.MERGED_TURNS_MILLIS);
+                        listed.incomplete() || worker.nextTurnAt() <= now + 2 * WorkerRoster.MERGED_TURNS_MILLIS);
         return new UnsavedChanges(
                 listed.from(),
                 listed.upTo(),
@@ -191,7 +190,7 @@ final class WorkerRosters {
                 backups.add(rosters(id.kind()).markSaved(id.key(), 0, false));
             }
         });
-        backups.forEach(RosterStore::await);
+        backups.forEach(WorkerRosters::await);
         table.save(workers);
         progress.run();
     }
@@ -208,6 +207,10 @@ final class WorkerRosters {
                     && roster.getValue().upTo() < roster.getValue().end();
         }
         return hasMore;
+    }
+
+    public static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
     }
 
     private Rosters rosters(String kind) {

@@ -4,7 +4,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.StoreLocation;
@@ -27,7 +27,7 @@ import org.springframework.util.ErrorHandler;
 
 /**
  * Keeps the workers of an application when its last instance stops: loads this center's rosters, and saves their changes. Of a worker that
- * acts often, a roster lists only one turn in {@link WorkerEntries#MERGED_TURNS_MILLIS}; a cold start takes lost turns again, under the same ids.
+ * acts often, a roster lists only one turn in {@link WorkerRoster#MERGED_TURNS_MILLIS}; a cold start takes lost turns again, under the same ids.
  */
 public final class WorkerStore {
     private static final long PAUSE_MILLIS = 400;

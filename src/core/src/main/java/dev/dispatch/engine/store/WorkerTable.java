@@ -3,6 +3,7 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
@@ -104,7 +105,7 @@ final class WorkerTable extends Database implements Dialect.Upsert {
     }
 
     private void measure(WorkerSnapshot worker) {
-        largestState = Math.max(largestState, ((WorkerEntry) worker.state()).state().length);
+        largestState = Math.max(largestState, WorkerEntry.of(worker).state().length);
     }
 
     @Override
@@ -149,7 +150,7 @@ final class WorkerTable extends Database implements Dialect.Upsert {
     }
 
     private static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
-        WorkerEntry task = (WorkerEntry) worker.state();
+        WorkerEntry task = WorkerEntry.of(worker);
         WorkerEntry.Failure failure = task.failure();
         String exact = new String(task.state(), StandardCharsets.UTF_8);
         String state = QueryableJson.of(exact);
@@ -186,7 +187,7 @@ final class WorkerTable extends Database implements Dialect.Upsert {
      */
     void load(Set<RosterId> rosters, long now, Predicate<Map<RosterId, Roster>> receiver) {
         NavigableMap<RosterId, Roster> rest = new TreeMap<>();
-        rosters.forEach(id -> rest.put(id, Roster.stored(WorkerEntry.TYPE, now * POSITIONS_PER_MILLI)));
+        rosters.forEach(id -> rest.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
         String after = "";
         while (!rest.isEmpty()) {
             int size = batchSize();
@@ -234,7 +235,7 @@ final class WorkerTable extends Database implements Dialect.Upsert {
                 .sorted(Comparator.comparing(Row::roster)
                         .thenComparing(row -> row.worker().name())) // as in a save
                 .map(row -> {
-                    String exact = new String(((WorkerEntry) row.worker().state()).state(), StandardCharsets.UTF_8);
+                    String exact = new String(WorkerEntry.of(row.worker()).state(), StandardCharsets.UTF_8);
                     RosterId roster = row.roster();
                     return new Object[] {
                         QueryableJson.of(exact),

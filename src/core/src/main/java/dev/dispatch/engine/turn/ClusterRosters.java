@@ -7,7 +7,7 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -49,7 +49,7 @@ final class ClusterRosters implements RosterAccess {
         Connection opened = connection;
         String message = refusal;
         if (message != null) {
-            throw new RegistryUnavailableException(message, null);
+            throw new WorkersUnavailableException(message, null);
         }
         if (opened == null) {
             throw new IllegalStateException(
@@ -80,7 +80,7 @@ final class ClusterRosters implements RosterAccess {
             Connection opened = connection();
             if (opened.isSuspended().getAsBoolean()) {
                 // The merge would undo the change, or all that the others have done meanwhile
-                throw new RegistryUnavailableException(
+                throw new WorkersUnavailableException(
                         "This instance was frozen; changes are refused until it has rejoined the others", null);
             }
             return opened.client().execute(commands);

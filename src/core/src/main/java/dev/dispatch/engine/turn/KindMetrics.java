@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.worker.Workers;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The meters of a kind at this center. Also logs failures, and which setting makes turns late. */
+/** The meters of a kind at this instance. Also logs failures, and which setting makes turns late. */
 final class KindMetrics {
     private static final long LATE_MILLIS = 5_000;
     private static final long WARN_MILLIS = 60_000;
@@ -43,7 +43,7 @@ final class KindMetrics {
     private int failures;
 
     /** {@code workers} counts those that live here. */
-    KindMetrics(MeterRegistry registry, WorkerKind<?> kind, Supplier<WorkerEntries.Count> workers) {
+    KindMetrics(MeterRegistry registry, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
         this.registry = registry;
         this.kind = kind.name();
         this.settings = kind.settings();
@@ -81,7 +81,7 @@ final class KindMetrics {
     }
 
     void count(RunningTurn<?> turn, long now) {
-        WorkerEntries.Result result = turn.result();
+        WorkerRoster.Result result = turn.result();
         (result.isFailure() ? failed : completed).record(turn.nanos(), TimeUnit.NANOSECONDS);
         latestMillis = Math.max(latestMillis, turn.lateness(now));
         boolean isTimedOut =

@@ -2,17 +2,20 @@ package dev.dispatch.engine.turn;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.FreezeDetector;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.WorkerPager;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.WorkerEntries;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.worker.Workers;
@@ -35,6 +38,9 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Runs the workers of one kind at this instance, from its start to its stop. Thread-safe. */
 public final class KindRunner<S> {
+    /** The beginning of the name of each map of rosters, before that of its kind. */
+    public static final String MAPS = "workers.";
+
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
     private static final int IDLE_SECONDS = 30;
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
@@ -70,6 +76,22 @@ public final class KindRunner<S> {
         return Objects.requireNonNull(started).pager().page(query, number, size);
     }
 
+    /** Creates a client of the rosters of this kind, which the caller must close. */
+    public RosterClient connect(
+            HazelcastInstance member,
+            Instances instances,
+            boolean stored,
+            DispatchProperties properties,
+            TaskFailures failures) {
+        Rosters all = new Rosters(
+                member,
+                instances,
+                MAPS + kind.name(),
+                stored,
+                "The instance where this worker belongs has not loaded it yet, or lacks its kind");
+        return new RosterClient(all, instances, new RosterMerges(member, all, List::of, failures), properties);
+    }
+
     /**
      * Accepts calls and looks after the rosters that live here, but takes no turns yet.
      *
@@ -86,7 +108,7 @@ public final class KindRunner<S> {
                     "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
                             .formatted(kind.name()));
         }
-        SpellingCheck.run(kind, client.rosters(), client.centers().processes().size() > 1, store);
+        SpellingCheck.run(kind, client.rosters(), client.instances().processes().size() > 1, store);
         BooleanSupplier isSuspended = new FreezeDetector(
                         client.properties().cluster().failureDetection())
                 .watch(member, client.rosters()::askOthers);
@@ -98,20 +120,20 @@ public final class KindRunner<S> {
                 threads(kind),
                 new KindMetrics(failures.registry(), kind, () -> countOwn(client.rosters())),
                 failures.of("workers-" + kind.name()));
-        started = new Started(client, new WorkerPager(client.rosters(), client, WorkerEntry.TYPE), loop);
+        started = new Started(client, new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS), loop);
         rosters.open(client, heap, isSuspended);
         loop.start();
     }
 
-    private static WorkerEntries.Count countOwn(Rosters rosters) {
+    private static WorkerRoster.Count countOwn(Rosters rosters) {
         return rosters
-                .submit(rosters.own(), new WorkerCommand.CountTasks())
+                .submit(rosters.own(), new WorkerCommand.CountWorkers())
                 .toCompletableFuture()
                 .orTimeout(1, TimeUnit.SECONDS)
                 .join()
                 .values()
                 .stream()
-                .reduce(WorkerEntries.Count.NONE, WorkerEntries.Count::plus);
+                .reduce(WorkerRoster.Count.NONE, WorkerRoster.Count::plus);
     }
 
     private static Executor threads(WorkerKind<?> kind) {
@@ -142,7 +164,7 @@ public final class KindRunner<S> {
         RosterClient client = running.client();
         ScheduleReview<S> review = new ScheduleReview<>(kind, rosters, clock);
         var unused = background.scheduleWithFixedDelay(
-                () -> review.run(client.keys(), client.centers().process(), processes.get()), REVIEW_INTERVAL);
+                () -> review.run(client.keys(), client.instances().process(), processes.get()), REVIEW_INTERVAL);
     }
 
     /** Takes no more turns. Results are still delivered. */

@@ -1,22 +1,22 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.registry.InsufficientMemoryException;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec.Decoded;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -77,13 +77,13 @@ public class KindWorkers<S> implements Workers<S> {
     public long enlist(Map<String, S> states) {
         long now = clock.millis();
         List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
-        IntFunction<WorkerEntries.Result> encode =
+        IntFunction<WorkerRoster.Result> encode =
                 place -> newcomer(entries.get(place), now, (double) place / entries.size());
-        List<WorkerEntries.Result> first = new ArrayList<>();
+        List<WorkerRoster.Result> first = new ArrayList<>();
         List<String> names = new ArrayList<>();
         long bytes = 0;
         for (int place = 0; place < entries.size(); place++) {
-            WorkerEntries.Result worker = encode.apply(place);
+            WorkerRoster.Result worker = encode.apply(place);
             names.add(worker.name());
             bytes += bytes(worker);
             if (bytes <= CHUNK_BYTES) {
@@ -93,10 +93,10 @@ public class KindWorkers<S> implements Workers<S> {
         reserve(names, bytes);
 
         long enlisted = 0;
-        List<WorkerEntries.Result> chunk = new ArrayList<>();
+        List<WorkerRoster.Result> chunk = new ArrayList<>();
         long chunkBytes = 0;
         for (int place = 0; place < entries.size(); place++) {
-            WorkerEntries.Result worker = place < first.size() ? first.get(place) : encode.apply(place);
+            WorkerRoster.Result worker = place < first.size() ? first.get(place) : encode.apply(place);
             chunk.add(worker);
             chunkBytes += bytes(worker);
             if (chunkBytes >= CHUNK_BYTES || place == entries.size() - 1) {
@@ -108,13 +108,13 @@ public class KindWorkers<S> implements Workers<S> {
         return enlisted;
     }
 
-    private WorkerEntries.Result newcomer(Map.Entry<String, S> entry, long now, double place) {
+    private WorkerRoster.Result newcomer(Map.Entry<String, S> entry, long now, double place) {
         String given = Objects.requireNonNull(entry.getKey(), "The name of a worker is null");
         S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + given + " is null");
         String name = naming(given, () -> new WorkerName(given).value());
         return naming(
                 name,
-                () -> WorkerEntries.Result.ofNew(
+                () -> WorkerRoster.Result.ofNew(
                         name, kind.write(state), kind.timing(state).afterEnlistment(now, place)));
     }
 
@@ -132,8 +132,8 @@ public class KindWorkers<S> implements Workers<S> {
         }
     }
 
-    private static long bytes(WorkerEntries.Result worker) {
-        return WorkerEntries.bytes(worker.name(), Objects.requireNonNull(worker.state()));
+    private static long bytes(WorkerRoster.Result worker) {
+        return WorkerRoster.bytes(worker.name(), Objects.requireNonNull(worker.state()));
     }
 
     /** Names that are taken need no memory: an application may enlist all its workers at each start. */
@@ -147,14 +147,14 @@ public class KindWorkers<S> implements Workers<S> {
         }
     }
 
-    private int enlist(List<WorkerEntries.Result> workers) {
+    private int enlist(List<WorkerRoster.Result> workers) {
         Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
         workers.stream()
                 .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
-                .forEach((key, tasks) -> commands.put(
+                .forEach((key, part) -> commands.put(
                         key,
-                        new WorkerCommand.EnlistTasks(
-                                UUID.randomUUID(), WorkerEntries.Results.of(tasks), clock.millis())));
+                        new WorkerCommand.EnlistWorkers(
+                                UUID.randomUUID(), WorkerRoster.Results.of(part), clock.millis())));
         return rosters.sum(commands);
     }
 
@@ -169,16 +169,16 @@ public class KindWorkers<S> implements Workers<S> {
 
     private Status<S> status(LocatedWorker located) {
         WorkerSnapshot worker = located.worker();
-        WorkerEntry task = (WorkerEntry) worker.state();
+        WorkerEntry entry = WorkerEntry.of(worker);
         return new Status<>(
                 worker.name(),
                 kind.read(worker).state(),
                 located.center(),
                 worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
-                task.paused(),
-                task.failure() == null || !task.isFailing()
+                entry.paused(),
+                entry.failure() == null || !entry.isFailing()
                         ? null
-                        : task.failure().message());
+                        : entry.failure().message());
     }
 
     @Override
@@ -229,9 +229,9 @@ public class KindWorkers<S> implements Workers<S> {
         byte[] json = naming(name, () -> kind.write(state));
         betweenTurns(name, worker -> {
             if (worker == null) {
-                return enlist(name, state) ? WorkerEntries.Update.MADE : WorkerEntries.Update.OUTDATED;
+                return enlist(name, state) ? WorkerRoster.Update.MADE : WorkerRoster.Update.OUTDATED;
             }
-            Deadline deadline = ((WorkerEntry) worker.state()).deadline(worker.nextTurnAt());
+            Deadline deadline = WorkerEntry.of(worker).deadline(worker.nextTurnAt());
             try {
                 deadline = deadline(worker, () -> kind.read(worker).state());
             } catch (UnreadableStateException e) {
@@ -243,48 +243,48 @@ public class KindWorkers<S> implements Workers<S> {
 
     /** The deadline of a worker. If an earlier version has stored it without its schedule, the state tells that schedule. */
     private Deadline deadline(WorkerSnapshot worker, Supplier<S> state) {
-        WorkerEntry task = (WorkerEntry) worker.state();
-        Deadline deadline = task.deadline(worker.nextTurnAt());
+        WorkerEntry entry = WorkerEntry.of(worker);
+        Deadline deadline = entry.deadline(worker.nextTurnAt());
         return deadline.schedule() != Deadline.UNKNOWN
                 ? deadline
-                : kind.timing(state.get()).afterDeploy(deadline, task.lastDueAt(), clock.millis(), 0);
+                : kind.timing(state.get()).afterDeploy(deadline, entry.lastDueAt(), clock.millis(), 0);
     }
 
-    private WorkerEntries.Update replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
-        WorkerEntry task = (WorkerEntry) worker.state();
-        rosters.reserve(Math.max(0, json.length - task.state().length));
+    private WorkerRoster.Update replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        rosters.reserve(Math.max(0, json.length - entry.state().length));
         long now = clock.millis();
-        Deadline next = kind.timing(state).afterUpdate(before, task.lastDueAt(), now);
-        WorkerCommand.UpdateTask update = new WorkerCommand.UpdateTask(
+        Deadline next = kind.timing(state).afterUpdate(before, entry.lastDueAt(), now);
+        WorkerCommand.UpdateWorker update = new WorkerCommand.UpdateWorker(
                 UUID.randomUUID(),
                 worker.name(),
                 worker.enlistedAt(),
-                task.revision(),
+                entry.revision(),
                 json,
-                (task.isFailing() || task.losses() > 0) && kind.codec().isEqual(state, task.state()),
+                (entry.isFailing() || entry.losses() > 0) && kind.codec().isEqual(state, entry.state()),
                 next.at(),
                 next.schedule(),
                 next.plannedAt(),
                 now);
-        return WorkerEntries.Update.values()[rosters.change(named(worker.name()), part -> update)];
+        return WorkerRoster.Update.values()[rosters.change(named(worker.name()), part -> update)];
     }
 
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
-    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerEntries.Update> change) {
+    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_UPDATE_PAUSE_MILLIS)) {
-            WorkerEntries.Update result = change.apply(snapshot(name));
-            if (result == WorkerEntries.Update.MADE) {
+            WorkerRoster.Update result = change.apply(snapshot(name));
+            if (result == WorkerRoster.Update.MADE) {
                 return;
             }
-            if (result == WorkerEntries.Update.BUSY && RunningTurn.isInTurn()) {
+            if (result == WorkerRoster.Update.BUSY && RunningTurn.isInTurn()) {
                 throw new IllegalStateException(
                         "%s takes a turn, and cannot be updated from within a turn: the two could wait for each other"
                                 .formatted(name));
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
             if (waited.compareTo(kind.settings().timeout().plus(UPDATE_PATIENCE)) > 0) {
-                throw new RegistryUnavailableException(
+                throw new WorkersUnavailableException(
                         "%s was busy for %d s, and is not updated".formatted(name, waited.toSeconds()), null);
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
@@ -293,23 +293,23 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public boolean run(String name) {
-        return steer(name, WorkerEntries.Steering.RUN);
+        return steer(name, WorkerRoster.Steering.RUN);
     }
 
     @Override
     public boolean pause(String name) {
-        return steer(name, WorkerEntries.Steering.PAUSE);
+        return steer(name, WorkerRoster.Steering.PAUSE);
     }
 
     @Override
     public boolean resume(String name) {
-        return steer(name, WorkerEntries.Steering.RESUME);
+        return steer(name, WorkerRoster.Steering.RESUME);
     }
 
-    private boolean steer(String name, WorkerEntries.Steering steering) {
+    private boolean steer(String name, WorkerRoster.Steering steering) {
         return rosters.change(
                         named(name),
-                        part -> new WorkerCommand.SteerTasks(UUID.randomUUID(), part, steering, clock.millis()))
+                        part -> new WorkerCommand.SteerWorkers(UUID.randomUUID(), part, steering, clock.millis()))
                 > 0;
     }
 

@@ -5,9 +5,7 @@ import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
-import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Worker;
@@ -26,7 +24,7 @@ public final class ManualRoster<S> implements RosterAccess {
     private static final UUID PROCESS = new UUID(0, 0);
 
     private final WorkerKind<S> kind;
-    private final Roster roster = new Roster(WorkerEntry.TYPE);
+    private final WorkerRoster roster = new WorkerRoster();
     private volatile long now;
     private long nextToken = 1;
 
@@ -48,7 +46,7 @@ public final class ManualRoster<S> implements RosterAccess {
     /** Advances the clock, and runs each due turn at its deadline. */
     public void pass(Duration time) {
         long end = now + time.toMillis();
-        for (long next = roster.nextBeatAt(); next <= end; next = roster.nextBeatAt()) {
+        for (long next = roster.nextDueAt(); next <= end; next = roster.nextDueAt()) {
             now = Math.max(now().toEpochMilli(), next);
             List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
                     .map(worker -> new RunningTurn<>(kind, 0, worker, this::now))
@@ -59,16 +57,15 @@ public final class ManualRoster<S> implements RosterAccess {
         now = end;
     }
 
-    private WorkerEntries.Answer exchange(int limit, List<WorkerEntries.Result> results) {
-        WorkerEntries.Request request = new WorkerEntries.Request(Set.of(PROCESS), false, limit, true, false);
-        WorkerEntries.Answer answer = roster.tasks()
-                .exchange(new WorkerEntries.Exchange(
-                        new Placement(PROCESS, "", now()),
-                        PROCESS,
-                        request,
-                        nextToken,
-                        WorkerEntries.Results.of(results),
-                        new long[0]));
+    private WorkerRoster.Answer exchange(int limit, List<WorkerRoster.Result> results) {
+        WorkerRoster.Request request = new WorkerRoster.Request(Set.of(PROCESS), false, limit, true, false);
+        WorkerRoster.Answer answer = roster.exchange(new WorkerRoster.Exchange(
+                new Placement(PROCESS, "", now()),
+                PROCESS,
+                request,
+                nextToken,
+                WorkerRoster.Results.of(results),
+                new long[0]));
         nextToken += answer.due().size() + 1;
         return answer;
     }

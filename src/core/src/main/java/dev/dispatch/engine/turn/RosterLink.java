@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,14 +33,14 @@ final class RosterLink {
     private final Map<Long, RunningTurn<?>> running = new LinkedHashMap<>();
 
     /** Results that the roster does not have yet. */
-    private final List<WorkerEntries.Result> results = new ArrayList<>();
+    private final List<WorkerRoster.Result> results = new ArrayList<>();
 
     private long deliverAt = Roster.NEVER;
     private boolean isOwn = true;
     private long lastToken;
 
     /** Null while none is under way. */
-    private WorkerEntries.@Nullable Exchange exchange;
+    private WorkerRoster.@Nullable Exchange exchange;
 
     /** The roster may have attempts that no longer run, or not know where it lives. */
     private boolean isUnsettled = true;
@@ -59,7 +59,7 @@ final class RosterLink {
         return exchange == null && isOwn && nextTurnAt <= now;
     }
 
-    /** Whether an exchange is needed even if this center can take no turn. */
+    /** Whether an exchange is needed even if this instance can take no turn. */
     boolean mustTell(long now) {
         return exchange == null
                 && (isUnsettled || (!results.isEmpty() && (running.isEmpty() || untilDelivery(now) <= 0)));
@@ -93,7 +93,7 @@ final class RosterLink {
         return running.values().stream();
     }
 
-    /** How many turns this center has or may get. */
+    /** How many turns this instance has or may get. */
     int turns() {
         return running.size()
                 + (exchange == null || exchange.request() == null
@@ -101,7 +101,7 @@ final class RosterLink {
                         : exchange.request().limit());
     }
 
-    /** Whether this center has or may get the turn of a suspect. */
+    /** Whether this instance has or may get the turn of a suspect. */
     boolean runsSuspect() {
         return (exchange != null
                         && exchange.request() != null
@@ -125,10 +125,10 @@ final class RosterLink {
         }
     }
 
-    /** While this center stops, it keeps a failure to itself: another center then repeats the turn at once. */
+    /** While this instance stops, it keeps a failure to itself: another instance then repeats the turn at once. */
     void end(RunningTurn<?> turn, boolean isDraining, long now) {
         running.remove(turn.token());
-        WorkerEntries.Result result = turn.result();
+        WorkerRoster.Result result = turn.result();
         if (isDraining && result.isFailure()) {
             isUnsettled = true;
             return;
@@ -151,10 +151,10 @@ final class RosterLink {
         isUnsettled |= running.values().removeIf(RunningTurn::cancel);
     }
 
-    WorkerEntries.Exchange begin(Placement here, UUID process, WorkerEntries.Request request, long firstToken) {
+    WorkerRoster.Exchange begin(Placement here, UUID process, WorkerRoster.Request request, long firstToken) {
         long[] tokens = running.keySet().stream().mapToLong(Long::longValue).toArray();
-        exchange = new WorkerEntries.Exchange(
-                here, process, isOwn ? request : null, firstToken, WorkerEntries.Results.of(results), tokens);
+        exchange = new WorkerRoster.Exchange(
+                here, process, isOwn ? request : null, firstToken, WorkerRoster.Results.of(results), tokens);
         results.clear();
         deliverAt = Roster.NEVER;
         isUnsettled = false;
@@ -162,7 +162,7 @@ final class RosterLink {
         return exchange;
     }
 
-    boolean awaits(WorkerEntries.Exchange sent) {
+    boolean awaits(WorkerRoster.Exchange sent) {
         return exchange != null && exchange.firstToken() == sent.firstToken();
     }
 
@@ -175,8 +175,8 @@ final class RosterLink {
         isUnsettled = true;
     }
 
-    /** {@code turns} are those of the answer that this center takes; the next exchange returns the others. */
-    void accept(WorkerEntries.Answer answer, List<? extends RunningTurn<?>> turns) {
+    /** {@code turns} are those of the answer that this instance takes; the next exchange returns the others. */
+    void accept(WorkerRoster.Answer answer, List<? extends RunningTurn<?>> turns) {
         exchange = null;
         nextTurnAt = answer.nextTurnAt();
         waitingSince = answer.waitingSince();

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
-import dev.dispatch.engine.roster.WorkerEntries.Outcome;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerRoster.Outcome;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.engine.state.StateCodec.Decoded;
@@ -30,7 +30,7 @@ final class RunningTurn<S> implements Turn {
     private final WorkerKind<S> kind;
     private final int roster;
     private final WorkerSnapshot worker;
-    private final WorkerEntry task;
+    private final WorkerEntry entry;
     private final WorkerEntry.Attempt attempt;
     private final InstantSource clock;
     private @Nullable Duration delay;
@@ -44,7 +44,7 @@ final class RunningTurn<S> implements Turn {
     /** When the attempt began, in epoch milliseconds; 0 before. */
     private volatile long beganAt;
 
-    private volatile WorkerEntries.@Nullable Result result;
+    private volatile WorkerRoster.@Nullable Result result;
 
     private volatile boolean isAbandoned;
 
@@ -52,8 +52,8 @@ final class RunningTurn<S> implements Turn {
         this.roster = roster;
         this.kind = kind;
         this.worker = worker;
-        this.task = (WorkerEntry) worker.state();
-        this.attempt = Objects.requireNonNull(task.attempt());
+        this.entry = WorkerEntry.of(worker);
+        this.attempt = Objects.requireNonNull(entry.attempt());
         this.clock = clock;
     }
 
@@ -64,7 +64,7 @@ final class RunningTurn<S> implements Turn {
 
     /** How late the attempt began, or is if it has not begun, in milliseconds. */
     long lateness(long now) {
-        return (hasBegun() ? beganAt : now) - task.dueSince(attempt.dueAt());
+        return (hasBegun() ? beganAt : now) - entry.dueSince(attempt.dueAt());
     }
 
     boolean hasBegun() {
@@ -77,7 +77,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** Only after the attempt has ended. */
-    WorkerEntries.Result result() {
+    WorkerRoster.Result result() {
         return Objects.requireNonNull(result);
     }
 
@@ -91,7 +91,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     boolean isSuspect() {
-        return task.isSuspect();
+        return entry.isSuspect();
     }
 
     /** Runs the attempt and sets its result, or returns false if it was cancelled. Nothing that a worker throws gets out. */
@@ -101,7 +101,7 @@ final class RunningTurn<S> implements Turn {
         }
         Decoded<S> before = null;
         try {
-            before = kind.codec().read(task.state());
+            before = kind.codec().read(entry.state());
             S after = kind.worker().get().turn(before.state(), this);
             if (finishes) {
                 end(Outcome.FINISHED, null, dueAt(Roster.NEVER), "");
@@ -127,11 +127,11 @@ final class RunningTurn<S> implements Turn {
     }
 
     private Deadline deadline() {
-        return task.deadline(attempt.dueAt());
+        return entry.deadline(attempt.dueAt());
     }
 
     private Deadline dueAt(long time) {
-        return new Deadline(time, task.schedule(), task.plannedAt());
+        return new Deadline(time, entry.schedule(), entry.plannedAt());
     }
 
     private synchronized boolean begin() {
@@ -192,13 +192,13 @@ final class RunningTurn<S> implements Turn {
         CURRENT.remove();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
-        result = new WorkerEntries.Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
+        result = new WorkerRoster.Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
     }
 
     /** After a pause, or with the next turn of the schedule if that comes first. */
     private long retryAt(@Nullable Decoded<S> before) {
         long now = clock.millis();
-        long retry = now + kind.settings().retryMillis(task.failedAttempts() + 1);
+        long retry = now + kind.settings().retryMillis(entry.failedAttempts() + 1);
         try {
             return before == null
                     ? retry
@@ -238,21 +238,21 @@ final class RunningTurn<S> implements Turn {
     @Override
     public String id() {
         String turn = "%s/%s/%d/%d".formatted(kind.name(), worker.name(), worker.enlistedAt(), worker.turns());
-        String edit = task.edit() == 0 ? "" : "#" + task.edit();
+        String edit = entry.edit() == 0 ? "" : "#" + entry.edit();
         return UUID.nameUUIDFromBytes((turn + edit).getBytes(StandardCharsets.UTF_8))
                 .toString();
     }
 
     @Override
     public Instant dueAt() {
-        return Instant.ofEpochMilli(task.turnDueAt(attempt.dueAt()));
+        return Instant.ofEpochMilli(entry.turnDueAt(attempt.dueAt()));
     }
 
     @Override
     public Duration failingFor() {
-        return task.failure() == null || !task.isFailing()
+        return entry.failure() == null || !entry.isFailing()
                 ? Duration.ZERO
-                : Duration.ofMillis(Math.max(1, clock.millis() - task.failure().since()));
+                : Duration.ofMillis(Math.max(1, clock.millis() - entry.failure().since()));
     }
 
     @Override

@@ -2,14 +2,14 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.WorkerEntries;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.schedule.Timing;
-import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -72,7 +72,7 @@ final class ScheduleReview<S> {
                     reviewed.add(key);
                 }
             }
-        } catch (RegistryUnavailableException e) {
+        } catch (WorkersUnavailableException e) {
             log.debug("Could not review the schedules of {}; retrying", kind.name(), e);
         }
         report(findings);
@@ -81,18 +81,18 @@ final class ScheduleReview<S> {
     /** Returns false if a worker has changed meanwhile, and needs another review. */
     private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
         long now = clock.millis();
-        List<WorkerEntries.Result> changes = new ArrayList<>();
+        List<WorkerRoster.Result> changes = new ArrayList<>();
         for (WorkerSnapshot worker : page) {
-            WorkerEntry task = (WorkerEntry) worker.state();
-            if (task.attempt() != null || task.isFailing() || worker.nextTurnAt() <= now) {
+            WorkerEntry entry = WorkerEntry.of(worker);
+            if (entry.attempt() != null || entry.isFailing() || worker.nextTurnAt() <= now) {
                 continue; // the end of its turn asks for the schedule
             }
             try {
-                Deadline before = task.deadline(worker.nextTurnAt());
+                Deadline before = entry.deadline(worker.nextTurnAt());
                 Timing timing = kind.timing(kind.read(worker).state());
-                Deadline next = timing.afterDeploy(before, task.lastDueAt(), now, place(worker.name()));
+                Deadline next = timing.afterDeploy(before, entry.lastDueAt(), now, place(worker.name()));
                 if (!next.equals(before)) {
-                    changes.add(WorkerEntries.Result.ofDeadline(worker.name(), task.revision(), next));
+                    changes.add(WorkerRoster.Result.ofDeadline(worker.name(), entry.revision(), next));
                 }
                 findings.moved += next.at() == before.at() ? 0 : 1;
                 findings.kept += timing.hasGiven(next) ? 0 : 1;
@@ -106,7 +106,7 @@ final class ScheduleReview<S> {
             }
         }
         return changes.isEmpty()
-                || rosters.execute(Map.of(key, new WorkerCommand.RescheduleTasks(WorkerEntries.Results.of(changes))))
+                || rosters.execute(Map.of(key, new WorkerCommand.RescheduleWorkers(WorkerRoster.Results.of(changes))))
                         .containsValue(changes.size());
     }
 

@@ -49,7 +49,7 @@ final class SpellingCheck {
                 .values()
                 .stream()
                 .flatMap(slice -> slice.workers().stream())
-                .map(worker -> ((WorkerEntry) worker.state()).state())
+                .map(worker -> WorkerEntry.of(worker).state())
                 .toList();
     }
 }

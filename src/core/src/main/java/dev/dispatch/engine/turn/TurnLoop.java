@@ -4,7 +4,7 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Runs the turns of one kind that are due at this center. It exchanges results for due turns with the rosters that live here. An exchange waits
+ * Runs the turns of one kind that are due at this instance. It exchanges results for due turns with the rosters that live here. An exchange waits
  * for the backups, so a turn begins only when no crash can undo the one before. It costs the same whatever it carries, so few and full ones
  * are cheapest.
  *
  * <p>One thread decides. The answers of rosters reach it through a queue, and other threads take the turns.
  */
 final class TurnLoop<S> {
-    /** How soon a turn begins that somebody at another center has made due. */
+    /** How soon a turn begins that somebody at another instance has made due. */
     private static final long SWEEP_MILLIS = 100;
 
     /** Sweeps of many kinds can overload the partition threads. Each waits for a multiple of the time of the last one, up to a limit. */
@@ -52,7 +52,7 @@ final class TurnLoop<S> {
 
     private final WorkerKind<S> kind;
     private final RosterClient client;
-    private final Instances centers;
+    private final Instances instances;
     private final BooleanSupplier isSuspended;
     private final InstantSource clock;
     private final KindMetrics metrics;
@@ -83,7 +83,7 @@ final class TurnLoop<S> {
     private volatile boolean isDrained;
     private volatile boolean isStopped;
 
-    /** {@code isSuspended} says whether the others may have removed this center, after a freeze. */
+    /** {@code isSuspended} says whether the others may have removed this instance, after a freeze. */
     TurnLoop(
             WorkerKind<S> kind,
             RosterClient client,
@@ -94,12 +94,12 @@ final class TurnLoop<S> {
             ErrorHandler failures) {
         this.kind = kind;
         this.client = client;
-        this.centers = client.centers();
+        this.instances = client.instances();
         this.isSuspended = isSuspended;
         this.clock = clock;
         this.metrics = metrics;
         this.failures = failures;
-        this.nextToken = centers.process().getMostSignificantBits() >>> 2; // far from those of other processes
+        this.nextToken = instances.process().getMostSignificantBits() >>> 2; // far from those of other processes
         this.thread = new Thread(this::run, "workers-" + kind.name());
         this.threads =
                 new TurnThreads(kind.settings().limit(), executor, () -> LockSupport.unpark(isBusy ? null : thread));
@@ -127,7 +127,7 @@ final class TurnLoop<S> {
         return isDrained;
     }
 
-    /** Whether this center has no rosters, and has delivered the results of all its turns. */
+    /** Whether this instance has no rosters, and has delivered the results of all its turns. */
     boolean isIdle() {
         return isIdle;
     }
@@ -209,7 +209,7 @@ final class TurnLoop<S> {
     }
 
     /**
-     * After a freeze, other centers may have repeated the turns that run here. This center takes no turns, and tells its rosters that it may be
+     * After a freeze, other instances may have repeated the turns that run here. This instance takes no turns, and tells its rosters that it may be
      * outnumbered: else a caller's change here would win the merge against all that the others did meanwhile.
      */
     private void noticeSuspension() {
@@ -228,12 +228,12 @@ final class TurnLoop<S> {
      * under way would wait some seconds for a lost backup.
      */
     private boolean noticeProcesses() {
-        Set<UUID> present = centers.processes();
+        Set<UUID> present = instances.processes();
         if (present.equals(processes)) {
             return false;
         }
         processes = present;
-        isOutnumbered = centers.isOutnumbered();
+        isOutnumbered = instances.isOutnumbered();
         rosters.values().forEach(RosterLink::repeat);
         return true;
     }
@@ -242,7 +242,7 @@ final class TurnLoop<S> {
         return rosters.values().stream().flatMap(RosterLink::running);
     }
 
-    /** How many more turns this center can take: one for each thread, and as many as begin soon after them. */
+    /** How many more turns this instance can take: one for each thread, and as many as begin soon after them. */
     private int capacity() {
         int present = rosters.values().stream().mapToInt(RosterLink::turns).sum();
         return !takesTurns || isDraining || wasSuspended
@@ -269,8 +269,8 @@ final class TurnLoop<S> {
         if (!takesTurns || isDraining) {
             return null;
         }
-        if (!centers.areEnough()) {
-            return centers.shortage();
+        if (!instances.areEnough()) {
+            return instances.shortage();
         }
         if (threads.busy() >= kind.settings().limit()) {
             return "%d run at once; %s.limit can allow more"
@@ -320,10 +320,10 @@ final class TurnLoop<S> {
         int share = Math.max(threads.queueLength(), kind.settings().limit()) / PARALLEL_EXCHANGES;
         int limit = roster.exists ? Math.min(capacity(), Math.min(share, largestRoster) + 1) : 0;
         boolean takesSuspect = roster.hasSuspect && rosters.values().stream().noneMatch(RosterLink::runsSuspect);
-        WorkerEntries.Exchange exchange = roster.begin(
-                new Placement(centers.self().id(), centers.self().city(), Instant.ofEpochMilli(now)),
-                centers.process(),
-                new WorkerEntries.Request(
+        WorkerRoster.Exchange exchange = roster.begin(
+                new Placement(instances.self().id(), instances.self().city(), Instant.ofEpochMilli(now)),
+                instances.process(),
+                new WorkerRoster.Request(
                         processes,
                         isOutnumbered || wasSuspended,
                         limit,
@@ -331,7 +331,7 @@ final class TurnLoop<S> {
                         kind.settings().awaitStore()),
                 nextToken);
         nextToken += limit + 1;
-        CompletionStage<WorkerEntries.Answer> answering = client.rosters().exchange(roster.key, exchange);
+        CompletionStage<WorkerRoster.Answer> answering = client.rosters().exchange(roster.key, exchange);
         answering.whenCompleteAsync(
                 (answer, failure) -> tell(() -> {
                     if (!roster.awaits(exchange)) {

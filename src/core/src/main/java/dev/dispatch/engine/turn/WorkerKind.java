@@ -39,7 +39,7 @@ public record WorkerKind<S>(String name, Supplier<Worker<S>> worker, StateCodec<
     /** Throws an {@link UnreadableStateException} if the state does not fit its type. */
     Decoded<S> read(WorkerSnapshot worker) {
         try {
-            return codec.read(((WorkerEntry) worker.state()).state());
+            return codec.read(WorkerEntry.of(worker).state());
         } catch (IllegalStateException e) {
             throw new UnreadableStateException(name, worker.name(), e);
         }

@@ -2,8 +2,8 @@ package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.registry.InsufficientMemoryException;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;

@@ -11,13 +11,13 @@ import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -217,7 +217,7 @@ class StartAndStopTests {
         assertThat(callers)
                 .allSatisfy(caller -> assertThatThrownBy(caller::join)
                         .cause()
-                        .isInstanceOf(RegistryUnavailableException.class)
+                        .isInstanceOf(WorkersUnavailableException.class)
                         .hasMessage("This instance is stopping, and accepts no more calls"));
 
         start(store[0], store[1], OFTEN, "--instance=new");
@@ -254,7 +254,7 @@ class StartAndStopTests {
         Workers<String> jobs = jobs(instance);
         OutOfMemoryHandlerHelper.tryShutdown(Accessors.getHazelcastInstanceImpl(member(instance)));
         await().until(() -> instance.getBean(ApplicationAvailability.class).getLivenessState() == LivenessState.BROKEN);
-        await().untilAsserted(() -> assertThatExceptionOfType(RegistryUnavailableException.class)
+        await().untilAsserted(() -> assertThatExceptionOfType(WorkersUnavailableException.class)
                 .isThrownBy(() -> jobs.find("Job 1"))
                 .withMessageContaining("needs a restart"));
     }

@@ -26,7 +26,7 @@ class FreezeDetectorTests {
         FreezeDetector other = new FreezeDetector(Duration.ofSeconds(failureDetection));
         other.startAt(now, members);
 
-        assertThat(other.suspendsBeat(now + Duration.ofMillis(frozenMillis).toNanos(), members))
+        assertThat(other.suspendsTurns(now + Duration.ofMillis(frozenMillis).toNanos(), members))
                 .isEqualTo(suspends);
     }
 
@@ -34,7 +34,7 @@ class FreezeDetectorTests {
     void loneCenterGoesOnAtOnce() {
         FreezeDetector lone = new FreezeDetector(Duration.ofSeconds(5));
         lone.startAt(0, Set.of("Gotham"));
-        assertThat(lone.suspendsBeat(Duration.ofHours(1).toNanos(), Set.of("Gotham")))
+        assertThat(lone.suspendsTurns(Duration.ofHours(1).toNanos(), Set.of("Gotham")))
                 .isFalse();
     }
 
@@ -96,6 +96,6 @@ class FreezeDetectorTests {
 
     private boolean suspendedAfter(Duration pause) {
         now += pause.toNanos();
-        return detector.suspendsBeat(now, members);
+        return detector.suspendsTurns(now, members);
     }
 }

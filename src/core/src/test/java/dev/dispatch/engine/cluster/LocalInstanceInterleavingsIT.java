@@ -3,9 +3,7 @@ package dev.dispatch.engine.cluster;
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.testing.Interleavings;
-import dev.dispatch.testing.TestSettings;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,21 +16,17 @@ import org.junit.jupiter.api.Test;
 
 class LocalInstanceInterleavingsIT {
     private static final Instant NOW = Instant.ofEpochMilli(1);
-    private static final CenterReport REPORT = new CenterReport(NOW, 1, 1, 1, 1, 1);
 
     @Test
     void lastAnnouncedStateIsLeaving() {
-        DispatchProperties properties = TestSettings.of();
+
         HazelcastInstance hazelcast = hazelcast();
         Interleavings.check(Instance.State.LEAVING, () -> {
             List<Instance.State> announced = new ArrayList<>();
-            LocalInstance center = new LocalInstance(
-                    hazelcast, () -> NOW, properties, "Gotham", 4900, status -> announced.add(status.state()));
+            LocalInstance center =
+                    new LocalInstance(hazelcast, () -> NOW, "Gotham", status -> announced.add(status.state()));
 
-            Interleavings.runAll(
-                    () -> center.report(REPORT, List.of()),
-                    center::announceAgain,
-                    () -> center.become(Instance.State.LEAVING));
+            Interleavings.runAll(center::announce, center::announceAgain, () -> center.become(Instance.State.LEAVING));
 
             return announced.get(announced.size() - 1);
         });

@@ -3,6 +3,7 @@ package dev.dispatch.engine.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.dispatch.worker.InsufficientMemoryException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

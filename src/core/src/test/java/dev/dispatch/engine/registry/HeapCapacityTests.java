@@ -8,15 +8,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HeapCapacityTests {
     @ParameterizedTest
     @CsvSource({
-        // heap in MB, centers, backups, heroes
-        "1024, 1, 1, 4575604",
-        "1024, 2, 1, 4575604",
-        "1024, 3, 1, 6863406",
-        "1024, 3, 2, 4575604",
-        "  96, 1, 1,  152520",
+        // heap in MB, instances, backups, usable MB
+        "1024, 1, 1, 720",
+        "1024, 2, 1, 720",
+        "1024, 3, 1, 1080",
+        "1024, 3, 2, 720",
+        "  96, 1, 1,  24",
         "  32, 1, 1,       0",
     })
-    void estimateGrowsWithHeapsAndShrinksWithBackups(long megabytes, long centers, int backups, long heroes) {
-        assertThat(HeapCapacity.estimate(megabytes << 20, centers, backups)).isEqualTo(heroes);
+    void estimateGrowsWithHeapsAndShrinksWithBackups(long megabytes, long instances, int backups, long usable) {
+        assertThat(HeapCapacity.bytes(megabytes << 20, instances, backups) >> 20)
+                .isEqualTo(usable);
     }
 }

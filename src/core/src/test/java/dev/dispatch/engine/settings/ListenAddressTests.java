@@ -1,47 +1,17 @@
 package dev.dispatch.engine.settings;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.dispatch.testing.TestSettings;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.UnknownHostException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class ListenAddressTests {
-
-    @ParameterizedTest
-    @CsvSource({
-        "127.0.0.1, 127.0.0.1, http://localhost:4900",
-        "127.0.0.2, 127.0.0.2, http://127.0.0.2:4900",
-        "10.0.0.3, 10.0.0.3, http://10.0.0.3:4900",
-        "0.0.0.0, 10.0.0.3, http://10.0.0.3:4900",
-        "0.0.0.0, 127.0.0.1, http://localhost:4900",
-        "::1%1, ::1%1, http://localhost:4900",
-        "::, fd00::1, 'http://[fd00:0:0:0:0:0:0:1]:4900'",
-    })
-    void urlHasBindAddressOrThatOfTheMember(String bind, String member, String url) throws UnknownHostException {
-        assertThat(ListenAddress.url(
-                        TestSettings.of("dispatch.bind-address=" + bind), InetAddress.getByName(member), 4900))
-                .isEqualTo(url);
-    }
 
     @Test
     void addressBeyondLoopbackIsRefusedWithoutPassword() {
         assertRefused(
                 "dispatch.bind-address=0.0.0.0",
-                "dispatch.bind-address=0.0.0.0: must be a loopback address such as 127.0.0.1, unless DISPATCH_PASSWORD is set");
-    }
-
-    @Test
-    void portOfAnotherProgramIsRefused() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertRefused("dispatch.port=" + taken.getLocalPort(), "PORT " + taken.getLocalPort() + " is taken");
-        }
+                "dispatch.bind-address=0.0.0.0: must be a loopback address such as 127.0.0.1, unless dispatch.password is set");
     }
 
     private static void assertRefused(String setting, String reason) {

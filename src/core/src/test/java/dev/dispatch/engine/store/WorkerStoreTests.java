@@ -14,9 +14,8 @@ import static org.mockito.Mockito.withSettings;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -129,28 +128,27 @@ class WorkerStoreTests {
         return rosters;
     }
 
-    private Roster roster(RosterId id) {
-        return cluster.computeIfAbsent(id, missing -> {
-            Roster roster = Roster.stored(WorkerEntry.TYPE, 1);
+    private WorkerRoster roster(RosterId id) {
+        return (WorkerRoster) cluster.computeIfAbsent(id, missing -> {
+            WorkerRoster roster = WorkerRoster.stored(1);
             UUID home = OWN.contains(id.key()) ? HERE : new UUID(0, 2);
-            WorkerEntries.Request request = new WorkerEntries.Request(Set.of(home), false, 0, false, false);
-            roster.tasks()
-                    .exchange(new WorkerEntries.Exchange(
-                            new Placement(home, "Gotham", Instant.EPOCH),
-                            home,
-                            request,
-                            1,
-                            WorkerEntries.Results.of(List.of()),
-                            new long[0]));
+            WorkerRoster.Request request = new WorkerRoster.Request(Set.of(home), false, 0, false, false);
+            roster.exchange(new WorkerRoster.Exchange(
+                    new Placement(home, "Gotham", Instant.EPOCH),
+                    home,
+                    request,
+                    1,
+                    WorkerRoster.Results.of(List.of()),
+                    new long[0]));
             return roster;
         });
     }
 
     private void enlist(RosterId id, String prefix, int count) {
-        List<WorkerEntries.Result> workers = IntStream.range(0, count)
-                .mapToObj(place -> WorkerEntries.Result.ofNew(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
+        List<WorkerRoster.Result> workers = IntStream.range(0, count)
+                .mapToObj(place -> WorkerRoster.Result.ofNew(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
                 .toList();
-        roster(id).tasks().enlist(UUID.randomUUID(), WorkerEntries.Results.of(workers), LONG_AGO);
+        roster(id).enlist(UUID.randomUUID(), WorkerRoster.Results.of(workers), LONG_AGO);
     }
 
     private void terminate(RosterId id, String search) {
@@ -285,9 +283,7 @@ class WorkerStoreTests {
     /** Makes more changes than a roster lists. */
     private void overflow(RosterId id) {
         while (!roster(id).unsaved(0).overflowed()) {
-            roster(id)
-                    .tasks()
-                    .steer(UUID.randomUUID(), WorkerSelection.matching(""), WorkerEntries.Steering.PAUSE, LONG_AGO);
+            roster(id).steer(UUID.randomUUID(), WorkerSelection.matching(""), WorkerRoster.Steering.PAUSE, LONG_AGO);
         }
     }
 

@@ -106,7 +106,7 @@ class WorkerTableTests {
 
     private String state(String name) {
         WorkerSnapshot worker = load(SITES).find(name);
-        return worker == null ? "none" : new String(((WorkerEntry) worker.state()).state(), StandardCharsets.UTF_8);
+        return worker == null ? "none" : new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -322,7 +322,7 @@ class WorkerTableTests {
         assertThat(queryAsInTheGuide()).hasSameSizeAs(values).doesNotContain("");
         assertThat(load(SITES).living())
                 .hasSameSizeAs(values)
-                .allSatisfy(worker -> assertThat(((WorkerEntry) worker.state()).state())
+                .allSatisfy(worker -> assertThat(WorkerEntry.of(worker).state())
                         .asString(StandardCharsets.UTF_8)
                         .isEqualTo(
                                 device(values.get(Integer.parseInt(worker.name().substring(1))))));

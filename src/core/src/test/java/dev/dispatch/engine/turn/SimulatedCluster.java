@@ -4,7 +4,7 @@ import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MergeRoster;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayDeque;
@@ -108,7 +108,7 @@ final class SimulatedCluster {
     }
 
     static @Nullable Roster copy(@Nullable Roster roster) {
-        return roster == null ? null : Roster.of(WorkerEntry.TYPE, roster.snapshot());
+        return roster == null ? null : WorkerRoster.of(roster.snapshot(), ((WorkerRoster) roster).extras());
     }
 
     static Map<String, WorkerSnapshot> workers(@Nullable Roster roster) {

@@ -6,10 +6,10 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.Sweep;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.registry.protocol.WorkerCommand.ExchangeTasks;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.ExchangeTurns;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.HandOut;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -70,7 +70,7 @@ final class SimulatedInstance {
                     thread.run();
                     stepIn(0);
                 }),
-                new KindMetrics(new CompositeMeterRegistry(), kind, () -> WorkerEntries.Count.NONE),
+                new KindMetrics(new CompositeMeterRegistry(), kind, () -> WorkerRoster.Count.NONE),
                 failure -> {
                     if (!(failure instanceof TimeoutException)) {
                         time.fail(failure);
@@ -95,7 +95,7 @@ final class SimulatedInstance {
                 Map.of(
                         "own", none -> own(),
                         "sweep", none -> sweep(),
-                        "exchange", call -> exchange((Integer) call[0], (WorkerEntries.Exchange) call[1])));
+                        "exchange", call -> exchange((Integer) call[0], (WorkerRoster.Exchange) call[1])));
         var constructor = RosterClient.class.getConstructors()[0]; // the type of its merges is not public
         Object merges = Stubs.of(constructor.getParameterTypes()[2], Map.of("inProgress", none -> unmerged > 0));
         return (RosterClient) BeanUtils.instantiateClass(constructor, rosters, centers, merges, null, null, null);
@@ -115,16 +115,16 @@ final class SimulatedInstance {
         return CompletableFuture.completedFuture(reports);
     }
 
-    private CompletionStage<WorkerEntries.Answer> exchange(int key, WorkerEntries.Exchange exchange) {
-        CompletableFuture<WorkerEntries.Answer> answer = new CompletableFuture<>();
+    private CompletionStage<WorkerRoster.Answer> exchange(int key, WorkerRoster.Exchange exchange) {
+        CompletableFuture<WorkerRoster.Answer> answer = new CompletableFuture<>();
         HandOut[] received = new HandOut[1];
         world.cluster.submit(
                 this,
                 key,
                 partition -> {
-                    WorkerEntries.Exchange sent = world.tamper(exchange, partition);
+                    WorkerRoster.Exchange sent = world.tamper(exchange, partition);
                     received[0] =
-                            new HandOut(new ExchangeTasks(partition.home == this ? sent : sent.fromElsewhere(), false));
+                            new HandOut(new ExchangeTurns(partition.home == this ? sent : sent.fromElsewhere(), false));
                     return received[0];
                 },
                 revoked -> {

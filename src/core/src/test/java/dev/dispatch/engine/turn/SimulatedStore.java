@@ -7,8 +7,8 @@ import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MarkSaved;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.WorkerEntries;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,7 +82,7 @@ final class SimulatedStore {
         }
         List<WorkerSnapshot> workers = new ArrayList<>(isLast || changes.incomplete() ? roster.living() : List.of());
         workers.removeIf(worker ->
-                !changes.incomplete() && worker.nextTurnAt() > time.now() + 2 * WorkerEntries.MERGED_TURNS_MILLIS);
+                !changes.incomplete() && worker.nextTurnAt() > time.now() + 2 * WorkerRoster.MERGED_TURNS_MILLIS);
         workers.addAll(changes.workers());
         Runnable save = () -> query(center, () -> {
             workers.forEach(worker -> rows.merge(worker.name(), worker, SimulatedStore::upsert));
@@ -117,7 +117,7 @@ final class SimulatedStore {
                 .map(SimulatedStore::read)
                 .toList();
         return replica -> {
-            Roster roster = Roster.stored(WorkerEntry.TYPE, position);
+            WorkerRoster roster = WorkerRoster.stored(position);
             workers.forEach(roster::restore);
             return new LoadRoster(roster).process(replica);
         };

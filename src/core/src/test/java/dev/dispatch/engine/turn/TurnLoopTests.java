@@ -12,10 +12,8 @@ import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Worker;
@@ -45,8 +43,8 @@ class TurnLoopTests {
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
         when(client.isWritable()).thenReturn(true);
-        when(client.centers().process()).thenReturn(PROCESS);
-        when(client.centers().processes()).thenReturn(Set.of(PROCESS));
+        when(client.instances().process()).thenReturn(PROCESS);
+        when(client.instances().processes()).thenReturn(Set.of(PROCESS));
         when(client.rosters().own()).thenReturn(Set.of(7));
         when(client.rosters().sweep(any())).thenReturn(sweep);
         WorkerSettings settings = new Binder().bindOrCreate("", WorkerSettings.class);
@@ -72,16 +70,16 @@ class TurnLoopTests {
     }
 
     /** What a loop asks of its only roster, after a sweep has reported this. */
-    private WorkerEntries.@Nullable Request requestAfter(Map<Integer, SweepReport> sweep) {
+    private WorkerRoster.@Nullable Request requestAfter(Map<Integer, SweepReport> sweep) {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(sweep));
-        when(client.centers().processes())
+        when(client.instances().processes())
                 .thenReturn(Set.of(PROCESS, new UUID(0, 2)))
                 .thenReturn(Set.of(PROCESS));
 
         loop.step();
         loop.step(); // repeats its exchange, as a process has gone
 
-        ArgumentCaptor<WorkerEntries.Exchange> sent = ArgumentCaptor.captor();
+        ArgumentCaptor<WorkerRoster.Exchange> sent = ArgumentCaptor.captor();
         verify(client.rosters(), times(2)).exchange(eq(7), sent.capture());
         return sent.getValue().request();
     }
@@ -100,12 +98,12 @@ class TurnLoopTests {
 
     @Test
     void turnRunsAgainIfAnErrorEndsItsThread() {
-        Roster roster = new Roster(WorkerEntry.TYPE);
-        WorkerEntries.Result ada = WorkerEntries.Result.ofNew("Ada", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
-        roster.tasks().enlist(UUID.randomUUID(), WorkerEntries.Results.of(List.of(ada)), 0);
-        when(client.centers().self().id()).thenReturn(PROCESS);
+        WorkerRoster roster = new WorkerRoster();
+        WorkerRoster.Result ada = WorkerRoster.Result.ofNew("Ada", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
+        roster.enlist(UUID.randomUUID(), WorkerRoster.Results.of(List.of(ada)), 0);
+        when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.rosters().exchange(eq(7), any()))
-                .then(call -> CompletableFuture.completedStage(roster.tasks().exchange(call.getArgument(1))));
+                .then(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1))));
         worker = (state, turn) -> {
             worker = (again, second) -> "done";
             throw new IllegalStateException() {
@@ -123,18 +121,17 @@ class TurnLoopTests {
 
     @Test
     void loadedRosterIsAskedForTurns() {
-        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerEntries.Request(Set.of(PROCESS), false, 2, false, false));
+        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), false, 2, false, false));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
-        assertThat(requestAfter(Map.of()))
-                .isEqualTo(new WorkerEntries.Request(Set.of(PROCESS), false, 0, false, false));
+        assertThat(requestAfter(Map.of())).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), false, 0, false, false));
     }
 
     @Test
     void suspendedCenterTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
-        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerEntries.Request(Set.of(PROCESS), true, 0, false, false));
+        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), true, 0, false, false));
     }
 }

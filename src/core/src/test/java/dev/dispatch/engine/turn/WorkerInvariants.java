@@ -3,8 +3,8 @@ package dev.dispatch.engine.turn;
 import static dev.dispatch.engine.turn.SimulatedCluster.workers;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Call;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
@@ -469,7 +469,7 @@ final class WorkerInvariants {
             } else if (time.now() - calmSince > SAVE_MILLIS) {
                 require(
                         Invariant.FULL_CRASH_LOSES_LITTLE,
-                        lostMillis(origin(worker), stored) <= WorkerEntries.MERGED_TURNS_MILLIS,
+                        lostMillis(origin(worker), stored) <= WorkerRoster.MERGED_TURNS_MILLIS,
                         both);
             }
         });

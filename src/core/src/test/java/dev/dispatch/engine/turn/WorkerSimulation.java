@@ -5,11 +5,11 @@ import static dev.dispatch.engine.turn.WorkerInvariants.task;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.RosterSnapshot;
-import dev.dispatch.engine.roster.WorkerEntries.Exchange;
-import dev.dispatch.engine.roster.WorkerEntries.Result;
-import dev.dispatch.engine.roster.WorkerEntries.Results;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerRoster.Exchange;
+import dev.dispatch.engine.roster.WorkerRoster.Result;
+import dev.dispatch.engine.roster.WorkerRoster.Results;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Call;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
@@ -336,8 +336,8 @@ public final class WorkerSimulation {
     }
 
     private static Roster withoutMarks(Roster roster) {
-        RosterSnapshot all = roster.snapshot();
-        Arrays.asList(Objects.requireNonNull(all.tasks()).states()).replaceAll(SimulatedStore::withoutAttempt);
-        return Roster.of(WorkerEntry.TYPE, all);
+        WorkerRoster.Extras all = ((WorkerRoster) roster).extras();
+        Arrays.asList(all.entries()).replaceAll(SimulatedStore::withoutAttempt);
+        return WorkerRoster.of(roster.snapshot(), all);
     }
 }

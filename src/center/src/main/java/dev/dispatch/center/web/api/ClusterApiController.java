@@ -2,18 +2,18 @@ package dev.dispatch.center.web.api;
 
 import static io.swagger.v3.oas.annotations.enums.ParameterIn.QUERY;
 
+import dev.dispatch.center.cluster.BackupSafety;
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.feed.FeedEvent;
+import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.engine.cluster.BackupSafety;
 import dev.dispatch.engine.cluster.DrainRefusedException;
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Takeover;
-import dev.dispatch.engine.registry.HeroRegistry;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.Explode;
@@ -41,16 +41,16 @@ import org.springframework.web.server.ResponseStatusException;
 @RestController
 @RequestMapping(path = "/api", produces = MediaType.APPLICATION_JSON_VALUE)
 record ClusterApiController(
-        HeroRegistry registry, Instances centers, BackupSafety backups, EventFeed feed, RequestAuditor audit) {
+        HeroRegistry registry, Centers centers, BackupSafety backups, EventFeed feed, RequestAuditor audit) {
     @Operation(tags = "Cluster", summary = "Summarize the cluster")
     @GetMapping("/cluster")
     Summary cluster() {
-        List<Instance> all = centers.all();
+        List<Center> all = centers.all();
         return new Summary(
                 registry.count(),
                 all.size(),
                 backups.areBackupsSafe(),
-                all.stream().mapToDouble(Instance::turnsPerSecond).sum(),
+                all.stream().mapToDouble(Center::turnsPerSecond).sum(),
                 centers.lastTakeover().orElse(null));
     }
 
@@ -70,7 +70,7 @@ record ClusterApiController(
 
     @Operation(tags = "Centers", summary = "List all centers, oldest first")
     @GetMapping("/centers")
-    List<Instance> list() {
+    List<Center> list() {
         return centers.all();
     }
 
@@ -82,7 +82,9 @@ record ClusterApiController(
     @DeleteMapping(path = "/centers/{id}", produces = MediaType.ALL_VALUE)
     @ResponseStatus(HttpStatus.ACCEPTED)
     void shutDown(@PathVariable UUID id) {
-        Instance center = centers.find(id).filter(found -> centers.shutDown(id)).orElseThrow(() -> noCenter(id));
+        Center center = centers.find(id)
+                .filter(found -> centers.instances().shutDown(id))
+                .orElseThrow(() -> noCenter(id));
         audit.add(Action.CENTER_SHUT_DOWN, center.city());
     }
 
@@ -97,9 +99,9 @@ record ClusterApiController(
     @PostMapping(path = "/centers/{id}/drain", produces = MediaType.ALL_VALUE)
     @ResponseStatus(HttpStatus.ACCEPTED)
     void drainCenter(@PathVariable UUID id) {
-        Instance center = centers.find(id).orElseThrow(() -> noCenter(id));
+        Center center = centers.find(id).orElseThrow(() -> noCenter(id));
         try {
-            centers.setDrained(center, true);
+            centers.instances().setDrained(center, true);
         } catch (DrainRefusedException e) {
             throw new ResponseStatusException(HttpStatus.CONFLICT, e.getMessage(), e);
         }
@@ -110,8 +112,8 @@ record ClusterApiController(
     @PostMapping(path = "/centers/{id}/resume", produces = MediaType.ALL_VALUE)
     @ResponseStatus(HttpStatus.ACCEPTED)
     void resumeCenter(@PathVariable UUID id) {
-        Instance center = centers.find(id).orElseThrow(() -> noCenter(id));
-        centers.setDrained(center, false);
+        Center center = centers.find(id).orElseThrow(() -> noCenter(id));
+        centers.instances().setDrained(center, false);
         audit.add(Action.CENTER_RESUMED, center.city());
     }
 

@@ -4,13 +4,13 @@ import static io.swagger.v3.oas.annotations.enums.ParameterIn.HEADER;
 import static io.swagger.v3.oas.annotations.enums.ParameterIn.QUERY;
 
 import dev.dispatch.center.feed.AuditEntry.Action;
+import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.HeroPath;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.engine.registry.HeroRegistry;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.roster.WorkerName;

@@ -1,5 +1,6 @@
 package dev.dispatch.center.web.api;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.roster.WorkerOrder;
@@ -77,7 +78,7 @@ class OpenApiConfiguration {
             if (properties.isLoginRequired()) {
                 SecurityScheme basic =
                         new SecurityScheme().type(SecurityScheme.Type.HTTP).scheme("basic");
-                api.getComponents().addSecuritySchemes(DispatchProperties.USER, basic);
+                api.getComponents().addSecuritySchemes(CenterProperties.USER, basic);
             }
             api.getPaths()
                     .forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
@@ -89,11 +90,11 @@ class OpenApiConfiguration {
                             addProblem(operation, "503");
                         }
                         if (properties.isLoginRequired() && method != HttpMethod.GET) {
-                            operation.addSecurityItem(new SecurityRequirement().addList(DispatchProperties.USER));
+                            operation.addSecurityItem(new SecurityRequirement().addList(CenterProperties.USER));
                             addProblem(operation, "401");
                         }
                     }));
-            String fields = String.join("|", WorkerOrder.fields(Superhero.TYPE));
+            String fields = String.join("|", WorkerOrder.fields(Superhero.TYPE.sortKeys()));
             Objects.requireNonNull(api.getPaths().get("/api/heroes")).getGet().getParameters().stream()
                     .filter(parameter -> parameter.getName().equals("sort"))
                     .forEach(sort -> sort.getSchema().pattern("^(" + fields + ")(,(asc|desc))?$"));

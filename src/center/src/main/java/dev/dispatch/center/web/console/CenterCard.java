@@ -1,5 +1,6 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.settings.StoreLocation;
@@ -23,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * @param stored whether superheroes outlive the last center
  */
 record CenterCard(
-        Instance center, long share, @Nullable Duration up, String backups, List<String> heirs, boolean stored) {
+        Center center, long share, @Nullable Duration up, String backups, List<String> heirs, boolean stored) {
     /** The cards of all present, joining and lost centers. */
     static List<CenterCard> all(Sections from) {
-        List<Instance> present = from.centers().all();
+        List<Center> present = from.centers().all();
         Set<UUID> unsafe = from.backups().unsafe();
         boolean stored = StoreLocation.of(from.properties()).isPresent();
         Instant now = from.clusterClock().instant();
-        long heroes = present.stream().mapToLong(Instance::heroes).sum();
+        long heroes = present.stream().mapToLong(Center::heroes).sum();
         long holders = present.stream()
                 .filter(center -> center.state() != Instance.State.DRAINED)
                 .count();
@@ -45,7 +46,7 @@ record CenterCard(
                                     ? null
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
                             holders == 1 || center.state() == Instance.State.DRAINED ? "None" : backups(unsafe, center),
-                            from.centers().heirs(center.id()).stream()
+                            from.centers().instances().heirs(center.id()).stream()
                                     .map(Instance::city)
                                     .toList(),
                             stored);
@@ -54,7 +55,7 @@ record CenterCard(
     }
 
     /** Of the centers with missing backups, which may be unknown yet. */
-    private static String backups(@Nullable Set<UUID> unsafe, Instance center) {
+    private static String backups(@Nullable Set<UUID> unsafe, Center center) {
         if (unsafe == null) {
             return "Unknown";
         }

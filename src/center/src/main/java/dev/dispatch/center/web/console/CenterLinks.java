@@ -1,8 +1,8 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.web.security.AllowedHosts;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.util.List;
@@ -12,7 +12,7 @@ import org.springframework.web.util.UriComponentsBuilder;
 
 /** Links to the other active centers whose URL is known. */
 @Component
-record CenterLinks(Instances centers) {
+record CenterLinks(Centers centers) {
     private static final Pattern IP_ADDRESS = Pattern.compile("[\\d.]+|\\[.*");
 
     /** Links that the client of a request can follow. */

@@ -1,7 +1,7 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.HeroPath;
-import dev.dispatch.engine.settings.DispatchProperties;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.springframework.web.util.UriUtils;
@@ -51,7 +51,7 @@ record CurlCommand(String url, boolean login) {
     }
 
     private String command() {
-        return login ? "curl -u " + DispatchProperties.USER : "curl";
+        return login ? "curl -u " + CenterProperties.USER : "curl";
     }
 
     private static String quote(String text) {

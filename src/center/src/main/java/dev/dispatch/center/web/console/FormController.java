@@ -1,6 +1,11 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.Center;
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.AuditEntry.Action;
+import dev.dispatch.center.registry.NameTakenException;
+import dev.dispatch.center.registry.PlannedTermination;
+import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.Cookies;
@@ -12,14 +17,10 @@ import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.RequestAuditor;
 import dev.dispatch.engine.cluster.DrainRefusedException;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.NameTakenException;
-import dev.dispatch.engine.registry.PlannedTerminations;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ import org.springframework.web.servlet.ModelAndView;
 record FormController(
         HeroEnlistment registry,
         PlannedTerminations terminations,
-        Instances centers,
+        Centers centers,
         CenterLinks links,
         TemplateRenderer templates,
         Cookies cookies,
@@ -77,14 +78,14 @@ record FormController(
 
     @PostMapping("/centers/{id}/{action:drain|resume}")
     ResponseEntity<Void> steer(@PathVariable UUID id, @PathVariable String action) {
-        Instance center = centers.find(id).orElse(null);
+        Center center = centers.find(id).orElse(null);
         if (center == null) {
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
         }
         boolean drain = action.equals("drain");
         return redirect(
                 () -> {
-                    centers.setDrained(center, drain);
+                    centers.instances().setDrained(center, drain);
                     audit.add(drain ? Action.CENTER_DRAINED : Action.CENTER_RESUMED, center.city());
                     return new FlashMessage(drain ? FormResult.DRAINING : FormResult.RESUMING, center.city());
                 },
@@ -94,12 +95,13 @@ record FormController(
     /** Shuts a center down. The last one requires its city as confirmation. */
     @PostMapping("/centers/{id}/shutdown")
     Object shutDown(@PathVariable UUID id, @RequestParam(defaultValue = "") String city) {
-        Instance center = centers.find(id).orElse(null);
+        Center center = centers.find(id).orElse(null);
         if (center == null) {
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
         }
         // the page may not know yet that somebody else has just shut the other one down
-        boolean last = center.state() != Instance.State.DRAINED && !centers.reserveShutdown(id);
+        boolean last =
+                center.state() != Instance.State.DRAINED && !centers.instances().reserveShutdown(id);
         if (last && !city.strip().equals(center.city())) {
             return redirect(new FlashMessage(FormResult.CITY_NOT_CONFIRMED, center.city()));
         }
@@ -108,10 +110,10 @@ record FormController(
             // first, while this center knows the others
             Object answer = leave(accepted);
             audit.add(Action.CENTER_SHUT_DOWN, center.city());
-            centers.shutDown(id);
+            centers.instances().shutDown(id);
             return answer;
         }
-        if (!centers.shutDown(id)) {
+        if (!centers.instances().shutDown(id)) {
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, center.city()));
         }
         audit.add(Action.CENTER_SHUT_DOWN, center.city());
@@ -148,7 +150,7 @@ record FormController(
             return redirect(action.get());
         } catch (NameTakenException e) {
             return redirect(new FlashMessage(FormResult.NAME_TAKEN, e.name(), null, typed));
-        } catch (IllegalArgumentException | RegistryUnavailableException | DrainRefusedException e) {
+        } catch (IllegalArgumentException | WorkersUnavailableException | DrainRefusedException e) {
             return redirect(new FlashMessage(FormResult.REFUSED, String.valueOf(e.getMessage()), null, typed));
         }
     }

@@ -1,9 +1,9 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.registry.PlannedTermination;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerLookup;

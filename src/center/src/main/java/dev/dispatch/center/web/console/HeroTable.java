@@ -1,10 +1,10 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.registry.PlannedTermination;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.WorkerPage;
-import dev.dispatch.engine.registry.protocol.PlannedTermination;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.FlashMessage;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.Page;
-import dev.dispatch.registry.RegistryUnavailableException;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.security.Principal;
 import java.util.Map;
 import java.util.Set;
@@ -44,7 +44,7 @@ record PageController(Sections sections, AuditTrail trail, Cookies cookies) {
         Section heroes = Section.heroes(view);
         try {
             return sections.model(heroes);
-        } catch (RegistryUnavailableException e) {
+        } catch (WorkersUnavailableException e) {
             return Map.of(heroes.id() + "Topic", heroes.topic());
         }
     }

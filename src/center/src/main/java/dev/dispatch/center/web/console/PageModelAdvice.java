@@ -1,9 +1,10 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.registry.PlannedTerminations;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.security.Role;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.PlannedTerminations;
 import dev.dispatch.engine.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
@@ -14,7 +15,11 @@ import org.springframework.web.bind.annotation.ModelAttribute;
 /** Fills the model of the layout that all pages share. */
 @ControllerAdvice(annotations = Page.class)
 record PageModelAdvice(
-        Instances centers, CenterLinks links, DispatchProperties properties, InstantSource clusterClock) {
+        Centers centers,
+        CenterLinks links,
+        DispatchProperties properties,
+        CenterProperties settings,
+        InstantSource clusterClock) {
     @ModelAttribute
     void fill(Model model, HttpServletRequest request) {
         model.addAttribute("city", centers.self().city());
@@ -23,11 +28,11 @@ record PageModelAdvice(
         model.addAttribute("mayChange", !properties.isLoginRequired() || request.isUserInRole(Role.DISPATCHER.name()));
         // countdowns of the page follow the cluster clock, not that of the browser
         model.addAttribute("now", clusterClock.instant());
-        model.addAttribute("turnMillis", properties.hero().turnInterval().toMillis());
+        model.addAttribute("turnMillis", settings.hero().turnInterval().toMillis());
         model.addAttribute("graceMillis", PlannedTerminations.GRACE.toMillis());
         // where the page can reconnect: with scripts by itself, else by links
         model.addAttribute("knownCenters", centers.all());
-        model.addAttribute("publishedPorts", properties.publishedPorts());
+        model.addAttribute("publishedPorts", settings.publishedPorts());
         model.addAttribute("otherCenters", links.from(request));
     }
 }

@@ -1,15 +1,15 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.BackupSafety;
+import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.history.History;
+import dev.dispatch.center.registry.HeroRegistry;
+import dev.dispatch.center.registry.PlannedTerminations;
+import dev.dispatch.center.store.EndedHeroes;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.AloneCheck;
-import dev.dispatch.engine.cluster.BackupSafety;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.HeroRegistry;
-import dev.dispatch.engine.registry.PlannedTerminations;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.store.EndedHeroes;
 import dev.dispatch.engine.store.StoreStatus;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ import org.springframework.stereotype.Component;
 /** Queries and renders the sections of pages. Each {@link Section} reads its content from the components of this record. */
 @Component
 public record Sections(
-        Instances centers,
+        Centers centers,
         BackupSafety backups,
         AloneCheck alone,
         History history,

@@ -1,5 +1,6 @@
 package dev.dispatch.center.web.security;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
@@ -20,10 +21,10 @@ public class AllowedHosts {
     private final Set<String> configured = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     private final Set<String> own = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
 
-    AllowedHosts(DispatchProperties properties) {
-        configured.addAll(properties.allowedHosts());
-        if (properties.publicUrl() != null) {
-            configured.add(URI.create(properties.publicUrl()).getHost());
+    AllowedHosts(DispatchProperties properties, CenterProperties settings) {
+        configured.addAll(settings.allowedHosts());
+        if (settings.publicUrl() != null) {
+            configured.add(URI.create(settings.publicUrl()).getHost());
         }
         own.add(properties.bindAddress());
         try {

@@ -1,9 +1,9 @@
 package dev.dispatch.center.web.security;
 
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.settings.PortRange;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.PortRange;
 import io.github.bucket4j.Bucket;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -43,14 +43,14 @@ class HostAndOriginFilter extends OncePerRequestFilter {
     private static final Duration LIFETIME = Duration.ofDays(1);
 
     private final AllowedHosts hosts;
-    private final Instances centers;
+    private final Centers centers;
     private final CsrfCookies tokens;
     private final @Nullable PortRange publishedPorts;
     private final Map<String, Bucket> logged = new ConcurrentHashMap<>();
     /** When a page of each center last sent a request, by the center's URL. Entries outlive their center; there are few. */
     private final Map<String, Instant> lastRequests = new ConcurrentHashMap<>();
 
-    HostAndOriginFilter(AllowedHosts hosts, Instances centers, CsrfCookies tokens, DispatchProperties properties) {
+    HostAndOriginFilter(AllowedHosts hosts, Centers centers, CsrfCookies tokens, CenterProperties properties) {
         this.hosts = hosts;
         this.centers = centers;
         this.tokens = tokens;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.springframework.security.web.servlet.util.matcher.PathPatternRequestMatcher.pathPattern;
 
 import dev.dispatch.center.feed.AuditEntry.Action;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.Cookies;
 import dev.dispatch.center.web.ErrorPageController;
 import dev.dispatch.center.web.FlashMessage;
@@ -48,7 +49,7 @@ record LoginController(
     static final RequestMatcher LOGIN = pathPattern(HttpMethod.POST, "/login");
 
     static final String LOGIN_NEEDED =
-            "This needs a login, such as that of user " + DispatchProperties.USER + " with the password of the cluster";
+            "This needs a login, such as that of user " + CenterProperties.USER + " with the password of the cluster";
 
     /** Why the login page is shown; each has a text in {@code messages.properties}. */
     enum Reason {

@@ -1,7 +1,7 @@
 package dev.dispatch.center.web.security;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.Cookies;
-import dev.dispatch.engine.settings.DispatchProperties;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ class OidcLogin implements ClientRegistrationRepository {
     private final OidcUserService users = new OidcUserService();
 
     @SuppressWarnings("removal") // Spring Security requests the attributes of users only by a RestTemplate
-    OidcLogin(OAuth2ClientProperties settings, Cookies cookies, DispatchProperties properties) {
+    OidcLogin(OAuth2ClientProperties settings, Cookies cookies, CenterProperties properties) {
         this.settings = settings;
         requests = new OidcRequestCookies(cookies);
         rolesClaim = properties.oidc().rolesClaim();

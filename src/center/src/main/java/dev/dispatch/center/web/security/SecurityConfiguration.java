@@ -1,7 +1,8 @@
 package dev.dispatch.center.web.security;
 
+import dev.dispatch.center.cluster.Centers;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -68,6 +69,7 @@ class SecurityConfiguration {
             "monitor", null, AuthorityUtils.createAuthorityList(Role.MONITOR.authority()));
 
     private final DispatchProperties properties;
+    private final CenterProperties settings;
     private final ObjectProvider<OidcLogin> providers;
     private final BearerTokens tokens;
     private final LoginCookies logins;
@@ -77,8 +79,9 @@ class SecurityConfiguration {
 
     SecurityConfiguration(
             AllowedHosts hosts,
-            Instances centers,
+            Centers centers,
             DispatchProperties properties,
+            CenterProperties settings,
             ObjectProvider<OidcLogin> providers,
             ObjectProvider<JwtDecoder> decoders,
             ObjectProvider<OAuth2ResourceServerProperties> resourceServer,
@@ -87,6 +90,7 @@ class SecurityConfiguration {
             RequestAuditor audit,
             MeterRegistry meters) {
         this.properties = properties;
+        this.settings = settings;
         this.providers = providers;
         JwtDecoder decoder = decoders.getIfAvailable();
         if ((providers.getIfAvailable() != null || decoder != null) && !properties.isLoginRequired()) {
@@ -99,10 +103,10 @@ class SecurityConfiguration {
                     "SPRING_SECURITY_OAUTH2_RESOURCESERVER_JWT_AUDIENCES is not set: tokens for other programs would be accepted");
         }
         this.tokens = new BearerTokens(
-                properties.monitoring().token(), decoder, properties.oidc().rolesClaim());
+                settings.monitoring().token(), decoder, settings.oidc().rolesClaim());
         this.logins = logins;
         this.throttle = new LoginThrottle(meters, tokens);
-        this.origins = new HostAndOriginFilter(hosts, centers, csrfTokens, properties);
+        this.origins = new HostAndOriginFilter(hosts, centers, csrfTokens, settings);
         this.audit = new AuditFilter(audit);
     }
 
@@ -138,7 +142,7 @@ class SecurityConfiguration {
         HttpServletRequest http = (HttpServletRequest) request;
         if (READ.matches(http)) {
             Authentication user = properties.isLoginRequired() ? logins.user() : MONITOR;
-            if (user == null && properties.monitoring().open()) {
+            if (user == null && settings.monitoring().open()) {
                 user = MONITOR;
             }
             if (user != null) {
@@ -263,7 +267,7 @@ class SecurityConfiguration {
         String password = properties.password();
         return password == null
                 ? new InMemoryUserDetailsManager()
-                : new InMemoryUserDetailsManager(User.withUsername(DispatchProperties.USER)
+                : new InMemoryUserDetailsManager(User.withUsername(CenterProperties.USER)
                         .password(passwords.encode(password))
                         .roles(Role.DISPATCHER.name())
                         .build());

@@ -2,7 +2,7 @@ package dev.dispatch.center.web.security;
 
 import static org.springframework.security.web.servlet.util.matcher.PathPatternRequestMatcher.pathPattern;
 
-import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.center.cluster.Centers;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.util.stream.Collectors;
@@ -18,7 +18,7 @@ import org.springframework.stereotype.Component;
 
 /** Configures security headers, in addition to Spring Security's defaults. */
 @Component
-record SecurityHeaders(AllowedHosts hosts, Instances centers) {
+record SecurityHeaders(AllowedHosts hosts, Centers centers) {
     private static final RequestMatcher SWAGGER_UI = pathPattern("/swagger-ui/**");
     private static final String POLICY = "default-src 'none'; script-src 'self'; base-uri 'none'; "
             + "frame-ancestors 'none'; connect-src 'self'%s; form-action 'self'%s; ";

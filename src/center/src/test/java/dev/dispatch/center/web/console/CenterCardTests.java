@@ -2,6 +2,7 @@ package dev.dispatch.center.web.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.cluster.Center;
 import dev.dispatch.engine.cluster.Instance;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,20 +62,20 @@ class CenterCardTests {
                 .isEqualTo(consequence);
     }
 
-    private static CenterCard card(Instance center) {
+    private static CenterCard card(Center center) {
         return new CenterCard(center, 100, Duration.ZERO, "None", List.of(), true);
     }
 
-    private static Instance center(String city, long heroes, double cores) {
+    private static Center center(String city, long heroes, double cores) {
         return center(city, "http://localhost:1", Instance.State.ACTIVE, heroes, cores);
     }
 
-    private static Instance center(String url, Instance.State state) {
+    private static Center center(String url, Instance.State state) {
         return center("Gotham", url, state, 1, 0);
     }
 
-    private static Instance center(String city, String url, Instance.State state, long heroes, double cores) {
+    private static Center center(String city, String url, Instance.State state, long heroes, double cores) {
         Instant time = Instant.EPOCH;
-        return new Instance(new UUID(0, 1), city, url, state, heroes, 1, time, true, cores, time, List.of(), 0, 0);
+        return new Center(new UUID(0, 1), city, url, state, heroes, 1, time, true, cores, time, List.of(), 0, 0);
     }
 }

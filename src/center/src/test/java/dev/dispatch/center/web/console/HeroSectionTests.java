@@ -2,11 +2,11 @@ package dev.dispatch.center.web.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.PlannedTerminations;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSelection;

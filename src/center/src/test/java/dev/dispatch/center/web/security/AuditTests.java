@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.web.RequestAuditor;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.registry.RegistryUnavailableException;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.util.Map;
@@ -81,8 +81,8 @@ class AuditTests extends LoginCenterTest {
 
     @Test
     void unconfirmedChangeIsAudited(@Autowired RequestAuditor audit) throws NoSuchMethodException {
-        RegistryUnavailableException failure = BeanUtils.instantiateClass(
-                RegistryUnavailableException.class.getDeclaredConstructor(String.class, Throwable.class),
+        WorkersUnavailableException failure = BeanUtils.instantiateClass(
+                WorkersUnavailableException.class.getDeclaredConstructor(String.class, Throwable.class),
                 "planted",
                 null);
         RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(new MockHttpServletRequest()));

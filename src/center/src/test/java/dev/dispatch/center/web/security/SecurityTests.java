@@ -2,9 +2,10 @@ package dev.dispatch.center.web.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.testing.TestSettings;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.util.HashMap;
@@ -13,8 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.mock.web.MockHttpServletRequest;
 
@@ -127,8 +126,9 @@ record SecurityTests(Visitor visitor, @LocalServerPort int port) {
 
     @Test
     void nameOfBindAddressIsAllowed() {
-        var settings = new MapConfigurationPropertySource(Map.of("dispatch.bind-address", "dispatch.lan"));
-        AllowedHosts hosts = new AllowedHosts(new Binder(settings).bindOrCreate("dispatch", DispatchProperties.class));
+
+        AllowedHosts hosts = new AllowedHosts(
+                TestSettings.of("dispatch.bind-address=dispatch.lan"), TestSettings.of(CenterProperties.class));
         MockHttpServletRequest request = new MockHttpServletRequest();
         request.setServerName("Dispatch.lan");
 

@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The cluster's clock, in milliseconds since the epoch. It starts with the wall clock of the first center and then follows the time
+ * The cluster's clock, in milliseconds since the epoch. It starts with the wall clock of the first member and then follows the time
  * of the oldest one, as Hazelcast knows it from its heartbeats.
  *
  * <p>A late heartbeat sets Hazelcast's time back. This clock then only runs one percent slower, and the next heartbeat that is on
- * time corrects it. It goes back only when the center joins another cluster, or when Hazelcast subtracts a pause of more than two
+ * time corrects it. It goes back only when the member joins another cluster, or when Hazelcast subtracts a pause of more than two
  * minutes. Thread-safe.
  */
 final class ClusterClock implements InstantSource {
@@ -28,7 +28,7 @@ final class ClusterClock implements InstantSource {
 
     /**
      * With the time of Hazelcast's cluster in milliseconds, a clock in nanoseconds that never steps, and the time
-     * after which a silent center is lost.
+     * after which a silent member is lost.
      */
     ClusterClock(LongSupplier clusterTime, LongSupplier nanoTime, Duration failureDetection) {
         this.clusterTime = clusterTime;

@@ -18,7 +18,7 @@ import java.util.stream.LongStream;
 /**
  * A serializer for one type, in Hazelcast's Compact format.
  *
- * @param typeName part of the protocol between centers: it must not change when the class moves
+ * @param typeName part of the protocol between members: it must not change when the class moves
  * @param specimen any instance; see {@link #announce}
  * @param reader must give a default to a field that an earlier version did not write
  */

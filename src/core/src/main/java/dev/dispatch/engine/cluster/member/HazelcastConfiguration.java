@@ -9,6 +9,7 @@ import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.locks.LockSupport;
@@ -24,7 +25,7 @@ import org.springframework.context.annotation.Configuration;
 /** Starts the cluster member. Other packages add data structures with a {@link MemberConfigCustomizer}. */
 @Configuration(proxyBeanMethods = false)
 class HazelcastConfiguration {
-    /** How long a center asks to join a cluster that admits no members. */
+    /** How long a member asks to join a cluster that admits no members. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -51,7 +52,7 @@ class HazelcastConfiguration {
         }));
         HazelcastInstance hazelcast = join(config, PATIENCE);
         try {
-            // Spring does not close a context whose start or shutdown is waiting, for example for another center
+            // Spring does not close a context whose start or shutdown is waiting, for example for another member
             SpringApplication.getShutdownHandlers().add(hazelcast::shutdown);
         } catch (IllegalStateException stopping) {
             hazelcast.shutdown();
@@ -79,11 +80,11 @@ class HazelcastConfiguration {
                 }
             }
             if (System.nanoTime() - start > patience.toNanos()) {
-                throw new StartRefusedException(
-                        "Cluster %s admits no centers, such as while two sides of a split merge; start again later"
-                                .formatted(config.getClusterName()));
+                throw new StartRefusedException(Terms.of(
+                                "Cluster %s admits no instances, such as while two sides of a split merge; start again later")
+                        .formatted(config.getClusterName()));
             }
-            log.warn("Cluster {} admits no centers at the moment; asking again", config.getClusterName());
+            log.warn(Terms.of("Cluster {} admits no instances at the moment; asking again"), config.getClusterName());
             LockSupport.parkNanos(RETRY_DELAY.toNanos());
         }
     }

@@ -6,6 +6,7 @@ import dev.dispatch.engine.settings.DispatchProperties.Cluster;
 import dev.dispatch.engine.settings.DispatchProperties.Discovery;
 import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.Terms;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.Security;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where to search for other centers. Names are resolved anew before each search. Thread-safe. */
+/** Where to search for other members. Names are resolved anew before each search. Thread-safe. */
 public class MemberAddresses extends TcpIpConfig {
     /** How long a start waits for names that cannot be resolved. */
     static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -62,11 +63,11 @@ public class MemberAddresses extends TcpIpConfig {
     }
 
     /**
-     * Waits until all names are known: after one failed lookup, a center would start a cluster of its own. After {@code patience} it does,
-     * because the other centers may never have run.
+     * Waits until all names are known: after one failed lookup, a member would start a cluster of its own. After {@code patience} it does,
+     * because the other members may never have run.
      *
      * @throws StartRefusedException if an address is invalid, or if the name of a headless service is still unknown, which includes
-     *     this center
+     *     this member
      */
     void awaitNames(Duration patience) {
         long start = System.nanoTime();
@@ -77,13 +78,13 @@ public class MemberAddresses extends TcpIpConfig {
             getMembers();
         }
         if (!unknown.isEmpty() && cluster.discovery() == Discovery.KUBERNETES) {
-            throw new StartRefusedException(
-                    "DISPATCH_CLUSTER_MEMBERS=%s: must be the DNS name of a headless service with publishNotReadyAddresses"
-                            .formatted(String.join(",", cluster.members())));
+            throw new StartRefusedException(Terms.of(
+                            "dispatch.cluster.members=%s: must be the DNS name of a headless service with publishNotReadyAddresses")
+                    .formatted(String.join(",", cluster.members())));
         }
     }
 
-    /** An entry of {@code DISPATCH_CLUSTER_MEMBERS} without its port. */
+    /** An entry of {@code dispatch.cluster.members} without its port. */
     public static String host(String member) {
         Matcher matcher = HOST_AND_PORT.matcher(member);
         return matcher.matches() ? matcher.group(1) : member;
@@ -105,7 +106,7 @@ public class MemberAddresses extends TcpIpConfig {
                         : Stream.of(text(address, cluster.port())));
     }
 
-    /** Includes the own loopback address, such as 127.0.1.1, where the other centers of this machine are likely to be. */
+    /** Includes the own loopback address, such as 127.0.1.1, where the other members of this machine are likely to be. */
     private Stream<String> onThisMachine(InetAddress loopback) {
         return Stream.of(loopback, bind)
                 .filter(InetAddress::isLoopbackAddress)
@@ -119,7 +120,7 @@ public class MemberAddresses extends TcpIpConfig {
         try {
             InetAddress[] addresses = lookUp(host);
             if (unknown.remove(host)) {
-                log.info("DISPATCH_CLUSTER_MEMBERS: {} is resolved", host);
+                log.info(Terms.of("dispatch.cluster.members: {} is resolved"), host);
             }
             return Arrays.stream(addresses);
         } catch (UnknownHostException e) {
@@ -127,7 +128,7 @@ public class MemberAddresses extends TcpIpConfig {
                 throw refused(host);
             }
             if (unknown.add(host)) {
-                log.warn("DISPATCH_CLUSTER_MEMBERS: cannot resolve {}; trying again with each search", host);
+                log.warn(Terms.of("dispatch.cluster.members: cannot resolve {}; trying again with each search"), host);
             }
             return Stream.of();
         }
@@ -143,8 +144,8 @@ public class MemberAddresses extends TcpIpConfig {
     }
 
     private StartRefusedException refused(String wrong) {
-        return new StartRefusedException(
-                "DISPATCH_CLUSTER_MEMBERS=%s: must be host names or addresses, each with or without :port, such as [::1]:5701; invalid: %s"
-                        .formatted(String.join(",", cluster.members()), wrong));
+        return new StartRefusedException(Terms.of(
+                        "dispatch.cluster.members=%s: must be host names or addresses, each with or without :port, such as [::1]:5701; invalid: %s")
+                .formatted(String.join(",", cluster.members()), wrong));
     }
 }

@@ -7,7 +7,6 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Cluster;
-import dev.dispatch.engine.settings.DispatchProperties.Hero;
 import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StoreLocation;
 import java.io.IOException;
@@ -23,11 +22,11 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Builds the Hazelcast configuration of a center. Most values were found by experiment. */
+/** Builds the Hazelcast configuration of a member. Most values were found by experiment. */
 public final class MemberConfig {
     public static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
-    /** How often the oldest center of a split cluster searches for the other half. The first search starts after this delay, too. */
+    /** How often the oldest member of a split cluster searches for the other half. The first search starts after this delay, too. */
     public static final Duration MERGE_DELAY = Duration.ofSeconds(5);
 
     /** The attribute that identifies the process of a member; its id changes when it merges back after a split. */
@@ -39,8 +38,8 @@ public final class MemberConfig {
     /** The attribute with the version of the protocol. */
     public static final String PROTOCOL_VERSION = "The protocol of this version";
 
-    /** Incremented by a version whose centers cannot share a cluster with older ones. */
-    private static final int PROTOCOL = 3;
+    /** Incremented by a version whose applications cannot share a cluster with older ones. */
+    private static final int PROTOCOL = 4;
 
     private static final int PARTITIONS = 53;
 
@@ -67,7 +66,7 @@ public final class MemberConfig {
         // A migration to a member that is out of reach blocks the other migrations for 300 s by default
         config.setProperty("hazelcast.partition.migration.timeout", "10");
         // A roster takes no turns while it is copied, and copies slow each other down. After a crash with ten million
-        // superheroes, the latest turn was 2.9 s late, and 3.5 s with the default of 10
+        // workers, the latest turn was 2.9 s late, and 3.5 s with the default of 10
         config.setProperty("hazelcast.partition.max.parallel.migrations", "2");
         // Repairs of backups that have missed a change; otherwise the limit above would apply
         config.setProperty("hazelcast.partition.max.parallel.replications", "10");
@@ -81,13 +80,14 @@ public final class MemberConfig {
         config.setProperty("hazelcast.wait.seconds.before.join", "0");
         // Spring shuts the member down, after the web server
         config.setProperty("hazelcast.shutdownhook.enabled", "false");
-        // A center must leave within 30 s; the default is 600 s
+        // A member must leave within 30 s; the default is 600 s
         config.setProperty("hazelcast.graceful.shutdown.max.wait", "30");
         // On loopback, multicast packets would otherwise leave by the default route
         config.setProperty("hazelcast.multicast.socket.set.interface", "true");
-        // The cost of a beat grows with the partitions; 53 still give each of 20 centers two or three
+        // The cost of finding due turns grows with the partitions; 53 still give each of 20 members two or three
         config.setProperty("hazelcast.partition.count", "" + PARTITIONS);
-        // Waking partition threads dominates a beat with few superheroes. The default is one per processor, at least 2
+        // Waking partition threads dominates the cost of turns with few workers. The default is one per processor, at
+        // least 2
         int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
         config.setProperty("hazelcast.operation.thread.count", "" + threads);
         // Spring Boot configures the logging
@@ -110,9 +110,9 @@ public final class MemberConfig {
         return config;
     }
 
-    /** The settings that must be the same at all centers of a cluster, by name. Each is an attribute of the member. */
+    /** The settings that must be the same at all members of a cluster, by name. Each is an attribute of the member. */
     private static Map<String, String> shared(DispatchProperties properties) {
-        Hero hero = properties.hero();
+
         String store = StoreLocation.of(properties)
                 .map(location -> location.url() == null ? "sqlite" : "postgresql")
                 .orElse("none");
@@ -123,23 +123,13 @@ public final class MemberConfig {
                 "" + properties.cluster().backups(),
                 "DISPATCH_CLUSTER_FAILURE_DETECTION",
                 properties.cluster().failureDetection().toSeconds() + "s",
-                "DISPATCH_HERO_TURN_INTERVAL",
-                hero.turnInterval().toMillis() + "ms",
-                "DISPATCH_HERO_REST_PROBABILITY",
-                "" + hero.restProbability(),
-                "DISPATCH_HERO_WIN_PROBABILITY",
-                "" + hero.winProbability(),
-                "DISPATCH_HERO_MAX_WOUND",
-                "" + hero.maxWound(),
-                "DISPATCH_HERO_MAX_RECOVERY",
-                "" + hero.maxRecovery(),
                 "DISPATCH_STORE",
                 store);
     }
 
     /**
      * An endpoint for members only. That of the simple network configuration also serves Hazelcast clients, and its connection to a
-     * process that accepts but does not answer, such as a frozen center, keeps an I/O thread busy for good: the other connections of that
+     * process that accepts but does not answer, such as a frozen member, keeps an I/O thread busy for good: the other connections of that
      * thread are not served, and live members are lost with the frozen one.
      */
     private static void network(Config config, DispatchProperties properties) {
@@ -156,7 +146,7 @@ public final class MemberConfig {
                 addresses.awaitNames(MemberAddresses.PATIENCE);
                 join.setTcpIpConfig(addresses
                         .setEnabled(true)
-                        // How long centers that start together look for an older one before one of them starts the
+                        // How long members that start together look for an older one before one of them starts the
                         // cluster; the default is 5 s
                         .setConnectionTimeoutSeconds(1));
             }

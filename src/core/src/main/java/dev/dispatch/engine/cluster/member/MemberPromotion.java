@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 
-/** Promotes the lite member, as which a center joins, to a data member, to which workers migrate; and demotes it again. */
+/** Promotes the lite member, as which a member joins, to a data member, to which workers migrate; and demotes it again. */
 public final class MemberPromotion {
     /** The oldest member promotes others. If it freezes meanwhile, it is lost after some seconds, and the next one is asked. */
     private static final RetryTemplate RETRY = new RetryTemplate(RetryPolicy.builder()

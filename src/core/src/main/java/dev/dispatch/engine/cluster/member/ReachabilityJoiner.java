@@ -10,6 +10,7 @@ import com.hazelcast.internal.cluster.impl.SplitBrainJoinMessage;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
 import com.hazelcast.internal.nio.Protocols;
+import dev.dispatch.engine.settings.Terms;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -30,7 +31,7 @@ import java.util.function.Predicate;
  * Finds other members by TCP: a cluster to join at the start, and the other half of a split to merge with. It considers only members that
  * are reachable.
  *
- * <p>Hazelcast 5.7 would wait for addresses that do not answer, such as those of a frozen center or another program: at the start for five
+ * <p>Hazelcast 5.7 would wait for addresses that do not answer, such as those of a frozen member or another program: at the start for five
  * minutes, and in each search after a split for five seconds per address. Members that start at the same time cannot miss each other: each
  * listens before it searches.
  *
@@ -141,9 +142,9 @@ final class ReachabilityJoiner extends TcpIpJoiner {
                     joined ? CONNECT_MILLIS : FIRST_CONNECT_MILLIS);
             boolean answers = answersGreeting(socket);
             if (!answers && !joined) {
-                logger.warning(
-                        "%s:%d is in use but does not answer; joining without it. It may be a frozen center or another program"
-                                .formatted(address.getHost(), address.getPort()));
+                logger.warning(Terms.of(
+                                "%s:%d is in use but does not answer; joining without it. It may be a frozen instance or another program")
+                        .formatted(address.getHost(), address.getPort()));
             }
             return answers;
         } catch (IOException unreachable) {

@@ -15,7 +15,7 @@ import org.springframework.scheduling.support.TaskUtils;
  *
  * <p>Hazelcast 5.7 suspects a silent member once. A member that suspects all older ones becomes the master. Hazelcast checks this when it
  * suspects a member, but not when a delayed member list removes the last older member that is not suspected. The member then waits
- * forever for its lost master, and refuses to merge with the other centers.
+ * forever for its lost master, and refuses to merge with the other members.
  */
 final class RepeatedSuspicion implements Runnable {
     private final Node node;

@@ -3,93 +3,72 @@ package dev.dispatch.engine.registry.protocol;
 import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.roster.Kind;
-import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.RosterSnapshot;
-import dev.dispatch.engine.roster.StateType;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.TurnReport;
-import dev.dispatch.engine.roster.TurnReport.Lateness;
-import dev.dispatch.engine.roster.WorkerEntries;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerLookup;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The Compact types of everything that is sent to rosters and planned terminations, and of the answers. */
+/** The Compact types of what is sent to rosters, and of the answers. */
 public final class ProtocolTypes {
     private static final CompactType<RosterSnapshot> SNAPSHOT = recordType("dispatch.roster", RosterSnapshot.class);
-    private static final CompactType<WorkerCommand.ExchangeTasks> EXCHANGE =
-            recordType("dispatch.exchange-tasks", WorkerCommand.ExchangeTasks.class);
-    private static final CompactType<RosterCommand.TakeTurns> TAKE_TURNS =
-            recordType("dispatch.take-turns", RosterCommand.TakeTurns.class);
 
-    /** The types for rosters with this kind of workers. */
-    public static List<CompactType<?>> of(Kind<?> kind) {
-        return Stream.concat(
-                        types(kind.states()).stream(),
-                        Stream.of(
-                                recordType("dispatch.state", kind.states().type()),
-                                recordType("dispatch.kind", ((Record) kind).getClass())))
-                .toList();
-    }
-
-    /** The types if the turns of all workers run once. */
-    public static List<CompactType<?>> ofTasks() {
-        return types(WorkerEntry.TYPE);
-    }
-
-    private static List<CompactType<?>> types(StateType<?> states) {
-        return List.of(
+    /** The types for rosters of applications. */
+    public static List<CompactType<?>> ofWorkers() {
+        var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
+        return with(
+                roster(new WorkerRoster(), WorkerRoster.Extras.class, WorkerRoster::extras, WorkerRoster::of),
+                exchange,
                 new CompactType<>(
-                        SNAPSHOT.typeName(),
-                        new Roster(states),
-                        in -> Roster.of(states, SNAPSHOT.read(in)),
-                        (out, roster) -> SNAPSHOT.write(out, roster.snapshot())),
+                        "dispatch.hand-out",
+                        new WorkerCommand.HandOut(exchange.specimen()),
+                        in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command"))),
+                        (out, handOut) -> out.writeCompact("command", handOut.command())),
+                recordType("dispatch.entry", WorkerEntry.class),
+                recordType("dispatch.failure", WorkerEntry.Failure.class),
+                recordType("dispatch.attempt", WorkerEntry.Attempt.class),
+                recordType("dispatch.turn-results", WorkerRoster.Results.class),
+                recordType("dispatch.turn-exchange", WorkerRoster.Exchange.class),
+                recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
+                recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class),
+                recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
+                recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),
+                recordType("dispatch.worker-count", WorkerRoster.Count.class),
+                recordType("dispatch.turn-request", WorkerRoster.Request.class),
+                recordType("dispatch.steer-workers", WorkerCommand.SteerWorkers.class));
+    }
+
+    /** The type of a class of rosters: the fields of its snapshot, and those of a record with all else. */
+    public static <R extends Roster, X extends Record> CompactType<R> roster(
+            R specimen, Class<X> extras, Function<R, X> extrasOf, BiFunction<RosterSnapshot, X, R> restore) {
+        CompactType<X> rest = recordType(SNAPSHOT.typeName(), extras);
+        return new CompactType<>(
+                SNAPSHOT.typeName(), specimen, in -> restore.apply(SNAPSHOT.read(in), rest.read(in)), (out, roster) -> {
+                    SNAPSHOT.write(out, roster.snapshot());
+                    rest.write(out, extrasOf.apply(roster));
+                });
+    }
+
+    /** The types that all rosters need, with those of one class of rosters. */
+    public static List<CompactType<?>> with(CompactType<?>... own) {
+        Stream<CompactType<?>> shared = Stream.of(
                 recordType("dispatch.tombstone-columns", RosterSnapshot.TombstoneColumns.class),
                 recordType("dispatch.placement", Placement.class),
                 recordType("dispatch.worker", WorkerSnapshot.class),
                 recordType("dispatch.order", WorkerOrder.class),
                 recordType("dispatch.tombstone", Tombstone.class),
-                recordType("dispatch.membership-view", MembershipView.class),
-                TAKE_TURNS,
-                new CompactType<>(
-                        "dispatch.beat",
-                        new RosterCommand.Beat(TAKE_TURNS.specimen()),
-                        in -> new RosterCommand.Beat(Objects.requireNonNull(in.readCompact("command"))),
-                        (out, beat) -> out.writeCompact("command", beat.command())),
-                recordType("dispatch.turn-report", TurnReport.class),
-                recordType("dispatch.lateness", Lateness.class),
-                recordType("dispatch.task", WorkerEntry.class),
-                recordType("dispatch.task-columns", RosterSnapshot.TaskColumns.class),
-                recordType("dispatch.failure", WorkerEntry.Failure.class),
-                recordType("dispatch.attempt", WorkerEntry.Attempt.class),
-                recordType("dispatch.task-results", WorkerEntries.Results.class),
-                recordType("dispatch.task-exchange", WorkerEntries.Exchange.class),
-                EXCHANGE,
-                new CompactType<>(
-                        "dispatch.hand-out",
-                        new WorkerCommand.HandOut(EXCHANGE.specimen()),
-                        in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command"))),
-                        (out, exchange) -> out.writeCompact("command", exchange.command())),
-                recordType("dispatch.enlist-tasks", WorkerCommand.EnlistTasks.class),
-                recordType("dispatch.update-task", WorkerCommand.UpdateTask.class),
-                recordType("dispatch.reschedule-tasks", WorkerCommand.RescheduleTasks.class),
-                recordType("dispatch.count-tasks", WorkerCommand.CountTasks.class),
-                recordType("dispatch.task-count", WorkerEntries.Count.class),
-                recordType("dispatch.task-request", WorkerEntries.Request.class),
-                recordType("dispatch.steer-tasks", WorkerCommand.SteerTasks.class),
-                recordType("dispatch.enlist", RosterCommand.Enlist.class),
-                recordType("dispatch.enlist-one", RosterCommand.EnlistOne.class),
-                recordType("dispatch.renew-batch", RosterCommand.RenewBatch.class),
                 recordType("dispatch.terminate", RosterCommand.Terminate.class),
                 recordType("dispatch.load-roster", RosterCommand.LoadRoster.class),
                 recordType("dispatch.mark-saved", RosterCommand.MarkSaved.class),
@@ -102,9 +81,6 @@ public final class ProtocolTypes {
                 recordType("dispatch.worker-selection", WorkerSelection.class),
                 recordType("dispatch.count-selection", RosterQuery.CountSelection.class),
                 recordType("dispatch.selection-count", WorkerSelection.Count.class),
-                recordType("dispatch.planned-termination", PlannedTermination.class),
-                recordType("dispatch.decide-termination", PlannedTermination.DecideTermination.class),
-                recordType("dispatch.merge-termination", PlannedTermination.MergeTermination.class),
                 recordType("dispatch.find-worker", RosterQuery.FindWorker.class),
                 recordType("dispatch.worker-lookup", WorkerLookup.class),
                 recordType("dispatch.worker-query", WorkerQuery.class),
@@ -113,6 +89,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.roster-slice", Roster.Slice.class),
                 recordType("dispatch.sweep", RosterQuery.Sweep.class),
                 recordType("dispatch.sweep-report", RosterQuery.SweepReport.class));
+        return Stream.concat(shared, Stream.of(own)).toList();
     }
 
     private ProtocolTypes() {}

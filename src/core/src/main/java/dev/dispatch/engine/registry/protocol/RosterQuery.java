@@ -66,19 +66,19 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
         }
     }
 
-    /** Asks for the size of a roster and its next deadline, and whether its home is a certain center. */
+    /** Asks for the size of a roster and its next deadline, and whether its home is a certain instance. */
     record Sweep(UUID center) implements RosterQuery<SweepReport> {
         @Override
         public SweepReport run(Roster roster) {
-            return new SweepReport(roster.size(), roster.nextBeatAt(), roster.isAt(center));
+            return new SweepReport(roster.size(), roster.nextDueAt(), roster.isAt(center));
         }
     }
 
     /**
-     * The state of a roster as the patrol needs it.
+     * The state of a roster as the loop of turns needs it.
      *
-     * @param nextTurnAt when the next beat is due; see {@link Roster#nextBeatAt}
-     * @param atHome whether the center that asked is the roster's home
+     * @param nextTurnAt see {@link Roster#nextDueAt}
+     * @param atHome whether the instance that asked is the roster's home
      */
     record SweepReport(int workers, long nextTurnAt, boolean atHome) {}
 }

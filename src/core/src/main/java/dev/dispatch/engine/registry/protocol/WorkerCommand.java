@@ -5,34 +5,33 @@ import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntries;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import java.util.Map.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A change of workers whose turns run once. */
+/** A change of a {@link WorkerRoster}. */
 public interface WorkerCommand<R> extends RosterCommand<R> {
-    R run(WorkerEntries tasks);
+    R run(WorkerRoster roster);
 
     @Override
     default R run(Roster roster) {
-        return run(roster.tasks());
+        return run((WorkerRoster) roster);
     }
 
-    /** Enlists tasks, and answers how many had a free name. */
-    record EnlistTasks(UUID command, WorkerEntries.Results tasks, long now) implements WorkerCommand<Integer> {
+    /** Enlists workers, and answers how many had a free name. */
+    record EnlistWorkers(UUID command, WorkerRoster.Results workers, long now) implements WorkerCommand<Integer> {
         @Override
-        public Integer run(WorkerEntries roster) {
-            return roster.enlist(command, tasks, now);
+        public Integer run(WorkerRoster roster) {
+            return roster.enlist(command, workers, now);
         }
     }
 
-    /** Replaces the state of a worker; see {@link WorkerEntries#update}. */
+    /** Replaces the state of a worker; see {@link WorkerRoster#update}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    record UpdateTask(
+    record UpdateWorker(
             UUID command,
             String name,
             long enlistedAt,
@@ -44,10 +43,10 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             long plannedAt,
             long now)
             implements WorkerCommand<Integer> {
-        /** Answers the place of the {@link WorkerEntries.Update}. */
+        /** Answers the place of the {@link WorkerRoster.Update}. */
         @Override
-        public Integer run(WorkerEntries tasks) {
-            return tasks.update(
+        public Integer run(WorkerRoster roster) {
+            return roster.update(
                             command,
                             name,
                             enlistedAt,
@@ -60,27 +59,27 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** See {@link WorkerEntries#reschedule}. */
-    record RescheduleTasks(WorkerEntries.Results deadlines) implements WorkerCommand<Integer> {
+    /** See {@link WorkerRoster#reschedule}. */
+    record RescheduleWorkers(WorkerRoster.Results deadlines) implements WorkerCommand<Integer> {
         @Override
-        public Integer run(WorkerEntries tasks) {
-            return tasks.reschedule(deadlines);
+        public Integer run(WorkerRoster roster) {
+            return roster.reschedule(deadlines);
         }
     }
 
-    record CountTasks() implements RosterQuery<WorkerEntries.Count> {
+    record CountWorkers() implements RosterQuery<WorkerRoster.Count> {
         @Override
-        public WorkerEntries.Count run(Roster roster) {
-            return roster.tasks().count();
+        public WorkerRoster.Count run(Roster roster) {
+            return ((WorkerRoster) roster).count();
         }
     }
 
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
-    record SteerTasks(UUID command, WorkerSelection selection, WorkerEntries.Steering steering, long now)
+    record SteerWorkers(UUID command, WorkerSelection selection, WorkerRoster.Steering steering, long now)
             implements WorkerCommand<Integer> {
         @Override
-        public Integer run(WorkerEntries tasks) {
-            return tasks.steer(command, selection, steering, now);
+        public Integer run(WorkerRoster roster) {
+            return roster.steer(command, selection, steering, now);
         }
     }
 
@@ -89,36 +88,36 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
      *
      * @param creates whether it creates rosters that do not exist yet; false if they are loaded from a store
      */
-    record ExchangeTasks(WorkerEntries.Exchange exchange, boolean creates) implements WorkerCommand<long[]> {
+    record ExchangeTurns(WorkerRoster.Exchange exchange, boolean creates) implements WorkerCommand<long[]> {
         @Override
         public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
             if (creates && entry.getValue() == null) {
-                entry.setValue(new Roster(WorkerEntry.TYPE));
+                entry.setValue(new WorkerRoster());
             }
             return WorkerCommand.super.process(entry);
         }
 
         @Override
-        public long[] run(WorkerEntries tasks) {
-            return tasks.exchange(exchange).revoked();
+        public long[] run(WorkerRoster roster) {
+            return roster.exchange(exchange).revoked();
         }
     }
 
     /**
      * An exchange as a process sends it. It hands out turns only in that process: the workers are not serialized then. Backups replay it as
-     * {@link ExchangeTasks}.
+     * {@link ExchangeTurns}.
      */
     final class HandOut implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
 
-        private transient volatile ExchangeTasks command;
-        private transient volatile WorkerEntries.@Nullable Answer answer;
+        private transient volatile ExchangeTurns command;
+        private transient volatile WorkerRoster.@Nullable Answer answer;
 
-        public HandOut(ExchangeTasks command) {
+        public HandOut(ExchangeTurns command) {
             this.command = command;
         }
 
-        public ExchangeTasks command() {
+        public ExchangeTurns command() {
             return command;
         }
 
@@ -126,7 +125,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         public void setHazelcastInstance(HazelcastInstance hazelcast) {
             String process = hazelcast.getCluster().getLocalMember().getAttribute(MemberConfig.PROCESS);
             if (!command.exchange().process().toString().equals(process)) {
-                command = new ExchangeTasks(command.exchange().fromElsewhere(), command.creates());
+                command = new ExchangeTurns(command.exchange().fromElsewhere(), command.creates());
             }
         }
 
@@ -136,7 +135,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             if (roster == null || command.exchange().request() == null) {
                 return command.process(entry);
             }
-            WorkerEntries.Answer given = roster.tasks().exchange(command.exchange());
+            WorkerRoster.Answer given = ((WorkerRoster) roster).exchange(command.exchange());
             answer = given;
             return given.revoked();
         }
@@ -147,9 +146,9 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
 
         /** What this process must do; {@code revoked} is the answer of another one. */
-        public WorkerEntries.Answer answer(long @Nullable [] revoked) {
-            WorkerEntries.Answer given = answer;
-            return given != null ? given : new WorkerEntries.Answer(revoked == null ? new long[0] : revoked);
+        public WorkerRoster.Answer answer(long @Nullable [] revoked) {
+            WorkerRoster.Answer given = answer;
+            return given != null ? given : new WorkerRoster.Answer(revoked == null ? new long[0] : revoked);
         }
     }
 }

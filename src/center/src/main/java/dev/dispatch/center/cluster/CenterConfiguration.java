@@ -1,0 +1,80 @@
+package dev.dispatch.center.cluster;
+
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+
+import com.hazelcast.spring.context.SpringManagedContext;
+import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.settings.HttpAddress;
+import dev.dispatch.engine.cluster.City;
+import dev.dispatch.engine.cluster.CityClaims;
+import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.ListenAddress;
+import java.net.InetAddress;
+import java.time.InstantSource;
+import java.util.List;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Turns an instance of the engine into a dispatch center. */
+@Configuration(proxyBeanMethods = false)
+class CenterConfiguration {
+    /** Incremented by a version whose centers cannot share a cluster with older ones. */
+    private static final int PROTOCOL = 3;
+
+    private static final int FIRST_PORT = 4900;
+
+    @Bean
+    MemberConfigCustomizer centerData(CenterProperties settings, ApplicationContext context) {
+        CenterProperties.Hero hero = settings.hero();
+        return config -> {
+            // All centers of a cluster must have the same attributes
+            config.getMemberAttributeConfig()
+                    .setAttribute(MemberConfig.PROTOCOL_VERSION, "" + PROTOCOL)
+                    .setAttribute(
+                            "DISPATCH_HERO_TURN_INTERVAL", hero.turnInterval().toMillis() + "ms")
+                    .setAttribute("DISPATCH_HERO_REST_PROBABILITY", "" + hero.restProbability())
+                    .setAttribute("DISPATCH_HERO_WIN_PROBABILITY", "" + hero.winProbability())
+                    .setAttribute("DISPATCH_HERO_MAX_WOUND", "" + hero.maxWound())
+                    .setAttribute("DISPATCH_HERO_MAX_RECOVERY", "" + hero.maxRecovery());
+            // Tasks with @SpringAware get the beans of the center where they run
+            config.setManagedContext(new SpringManagedContext(context));
+            CompactType.register(
+                    config,
+                    List.of(
+                            recordType("dispatch.takeover", Takeover.class),
+                            recordType("dispatch.center-status", Center.class)));
+        };
+    }
+
+    @Bean
+    LocalCenter localCenter(
+            LocalInstance instance,
+            CityClaims claims,
+            DispatchProperties properties,
+            CenterProperties settings,
+            InstantSource clusterClock) {
+        InetAddress bind = ListenAddress.bindAddress(properties);
+        int port = HttpAddress.choosePort(settings, bind, port(instance.city()));
+        // Behind published ports, the public URL is known only once a browser uses it; behind a service, all centers
+        // have its URL
+        boolean isUrlPublic = settings.publicUrl() != null
+                || (settings.publishedPorts() == null
+                        && properties.cluster().discovery() != DispatchProperties.Discovery.KUBERNETES);
+        LocalCenter center = new LocalCenter(
+                instance, clusterClock, port, HttpAddress.url(settings, bind, instance.address(), port), isUrlPublic);
+        instance.extend(center::url, center::withFigures);
+        claims.renew(instance);
+        return center;
+    }
+
+    /** The default port of a city; other cities share the first port after those of the list. */
+    private static int port(String city) {
+        int place = City.place(city);
+        return FIRST_PORT + (place >= 0 ? place : City.ALL.size());
+    }
+}

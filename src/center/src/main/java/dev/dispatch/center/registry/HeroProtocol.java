@@ -1,0 +1,45 @@
+package dev.dispatch.center.registry;
+
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+
+import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.replay.Kind;
+import dev.dispatch.center.replay.TurnReport;
+import dev.dispatch.center.replay.TurnReport.Lateness;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.registry.protocol.ProtocolTypes;
+import dev.dispatch.engine.roster.MembershipView;
+import java.util.List;
+import java.util.Objects;
+
+/** The Compact types of what is sent to rosters of heroes and to planned terminations, and of the answers. */
+public final class HeroProtocol {
+    public static List<CompactType<?>> types(Kind<?> kind) {
+        var takeTurns = recordType("dispatch.take-turns", HeroCommand.TakeTurns.class);
+        return ProtocolTypes.with(
+                ProtocolTypes.roster(
+                        new HeroRoster(kind.states()),
+                        HeroRoster.Extras.class,
+                        HeroRoster::extras,
+                        (snapshot, extras) -> HeroRoster.of(kind.states(), snapshot, extras)),
+                recordType("dispatch.state", kind.states().type()),
+                recordType("dispatch.kind", ((Record) kind).getClass()),
+                takeTurns,
+                new CompactType<>(
+                        "dispatch.beat",
+                        new HeroCommand.Beat(takeTurns.specimen()),
+                        in -> new HeroCommand.Beat(Objects.requireNonNull(in.readCompact("command"))),
+                        (out, beat) -> out.writeCompact("command", beat.command())),
+                recordType("dispatch.membership-view", MembershipView.class),
+                recordType("dispatch.turn-report", TurnReport.class),
+                recordType("dispatch.lateness", Lateness.class),
+                recordType("dispatch.enlist", HeroCommand.Enlist.class),
+                recordType("dispatch.enlist-one", HeroCommand.EnlistOne.class),
+                recordType("dispatch.renew-batch", HeroCommand.RenewBatch.class),
+                recordType("dispatch.planned-termination", PlannedTermination.class),
+                recordType("dispatch.decide-termination", PlannedTermination.DecideTermination.class),
+                recordType("dispatch.merge-termination", PlannedTermination.MergeTermination.class));
+    }
+
+    private HeroProtocol() {}
+}

@@ -1,0 +1,76 @@
+package dev.dispatch.center.registry;
+
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import dev.dispatch.center.replay.Kind;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.engine.registry.HeapCapacity;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.RosterMerges;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.registry.protocol.RegistryMergePolicy;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+@Configuration(proxyBeanMethods = false)
+class RegistryConfiguration {
+    static final String ROSTERS = "rosters";
+
+    @Bean
+    MemberConfigCustomizer rosterData(DispatchProperties properties, Kind<?> kind) {
+        int backups = properties.cluster().backups();
+        return config -> {
+            MapConfig rosters = Rosters.mapConfig(ROSTERS, backups, RegistryMergePolicy.class);
+            config.addMapConfig(rosters);
+            config.addMapConfig(new MapConfig(PlannedTerminations.MAP)
+                    .setBackupCount(backups)
+                    .setTimeToLiveSeconds((int) PlannedTerminations.RETENTION.toSeconds())
+                    .setMergePolicyConfig(rosters.getMergePolicyConfig()));
+            CompactType.register(config, HeroProtocol.types(kind));
+        };
+    }
+
+    @Bean
+    Rosters rosters(HazelcastInstance hazelcast, Instances instances, DispatchProperties properties) {
+        return new Rosters(
+                hazelcast,
+                instances,
+                ROSTERS,
+                StoreLocation.of(properties).isPresent(),
+                "The heroes are not loaded yet");
+    }
+
+    @Bean
+    RosterMerges rosterMerges(HazelcastInstance hazelcast, Rosters rosters, TaskFailures failures) {
+        IMap<UUID, PlannedTermination> plans = hazelcast.getMap(PlannedTerminations.MAP);
+        return new RosterMerges(hazelcast, rosters, () -> copy(plans), failures);
+    }
+
+    private static List<Supplier<CompletionStage<Boolean>>> copy(IMap<UUID, PlannedTermination> plans) {
+        return plans.getAll(plans.localKeySet()).values().stream()
+                .<Supplier<CompletionStage<Boolean>>>map(
+                        plan -> () -> plans.submitToKey(plan.id(), new PlannedTermination.MergeTermination(plan)))
+                .toList();
+    }
+
+    @Bean
+    HeapCapacity heapCapacity(Instances instances, DispatchProperties properties) {
+        return new HeapCapacity(instances, properties);
+    }
+
+    @Bean
+    RosterClient rosterClient(
+            Rosters rosters, Instances instances, RosterMerges merges, DispatchProperties properties) {
+        return new RosterClient(rosters, instances, merges, properties);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.dispatch.center.replay;
+
+import dev.dispatch.engine.roster.WorkerColumns;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntToLongFunction;
+
+/** The columns of a {@link HeroRoster}: 149 to 161 bytes for each superhero, including its name. */
+final class HeroColumns extends WorkerColumns {
+    final StateType<?> type;
+
+    /** What {@link TurnRandom} needs of name and enlistment, because looking at a name costs more than the rest of a turn. */
+    long[] seed = {};
+
+    /** The states, one after the other; each has {@link StateType#width} numbers. */
+    int[] states = {};
+
+    HeroColumns(StateType<?> type) {
+        super(type.sortKeys());
+        this.type = type;
+    }
+
+    @Override
+    protected Record state(int slot) {
+        return type.read(states, slot * type.width());
+    }
+
+    @Override
+    protected void setState(int slot, Record state) {
+        seed[slot] = TurnRandom.seed(name[slot], enlistedAt[slot]);
+        type.write(state, states, slot * type.width());
+    }
+
+    /** After the other columns are loaded. */
+    void loadStates(int[] loaded) {
+        states = loaded;
+        seed = new long[size()];
+        Arrays.setAll(seed, slot -> TurnRandom.seed(name[slot], enlistedAt[slot]));
+    }
+
+    @Override
+    protected void copyState(WorkerColumns from, int fromSlot, int slot) {
+        HeroColumns heroes = (HeroColumns) from;
+        int width = type.width();
+        seed[slot] = heroes.seed[fromSlot];
+        System.arraycopy(heroes.states, fromSlot * width, states, slot * width, width);
+    }
+
+    @Override
+    protected void resizeStates(int capacity) {
+        seed = Arrays.copyOf(seed, capacity);
+        states = Arrays.copyOf(states, Math.multiplyExact(capacity, type.width()));
+    }
+
+    /** The state with more turns wins, as the other is only behind. */
+    @Override
+    protected boolean isBehind(int slot, WorkerColumns other, int otherSlot) {
+        if (turns[slot] != other.turns[otherSlot]) {
+            return turns[slot] < other.turns[otherSlot];
+        }
+        // one command may have enlisted the hero on both sides, at different epochs
+        return enlistedInEpoch[slot] > other.enlistedInEpoch[otherSlot];
+    }
+
+    @Override
+    protected IntToLongFunction numbers(String key) {
+        int place = List.copyOf(type.sortKeys().numbers().keySet()).indexOf(key);
+        int width = type.width();
+        // the components come first, in the order of the row
+        return 0 <= place && place < width ? slot -> states[slot * width + place] : super.numbers(key);
+    }
+}

@@ -1,0 +1,20 @@
+package dev.dispatch.center.store;
+
+import dev.dispatch.center.replay.Kind;
+
+/**
+ * The life of a cluster from a cold start until its last center stops. Times are in milliseconds of the cluster's clock.
+ *
+ * @param number counts from 1
+ * @param lastAliveAt when a center last reported that the cluster is up
+ * @param shiftMillis by how much the deadlines of all living heroes moved when this run started
+ * @param partitions how many rosters the cluster has
+ * @param rules the rules of all turns in this run
+ */
+record Run(int number, long startedAt, long lastAliveAt, long shiftMillis, int partitions, Kind<?> rules) {
+
+    /** Whether this is the same run, perhaps at another time. Another cluster has runs with the same numbers. */
+    boolean isSame(Run other) {
+        return number == other.number && startedAt == other.startedAt;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.dispatch.center.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.cluster.Member;
+import dev.dispatch.center.patrol.SharedClusterTest;
+import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.InstanceEvent;
+import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("cluster")
+class CentersTests extends SharedClusterTest {
+    @Test
+    void everyCenterListsAllCentersOldestFirst() {
+        UUID[] oldestFirst = gotham.hazelcast().getCluster().getMembers().stream()
+                .map(Member::getUuid)
+                .toArray(UUID[]::new);
+
+        assertThat(cluster.centers()).allSatisfy(center -> {
+            List<Center> all = center.centers().all();
+            assertThat(all).extracting(Center::id).containsExactly(oldestFirst);
+            assertThat(all).filteredOn(Center::self).extracting(Center::city).containsExactly(center.city());
+            assertThat(all).extracting(Center::startedAt).allMatch(Instant.ofEpochMilli(cluster.now())::isAfter);
+        });
+        assertThat(centers().instances().shutDown(UUID.randomUUID())).isFalse();
+    }
+
+    @Test
+    void takenCityIsRefusedWithoutDisturbingTheCluster() {
+        gotham.heroes().enlist(100);
+        cluster.patrol(Duration.ofSeconds(1));
+
+        assertThatThrownBy(() -> cluster.start("Gotham"))
+                .hasRootCauseInstanceOf(StartRefusedException.class)
+                .rootCause()
+                .hasMessage("CITY_NAME Gotham is taken by the center at "
+                        + centers().self().url() + "; choose another, or leave it unset for the next free one");
+        cluster.patrol(Duration.ofSeconds(1));
+
+        assertThat(centers().all()).hasSize(3);
+        assertThat(gotham.everybody().values())
+                .allSatisfy(hero -> assertThat(hero.worker().epoch()).isZero());
+    }
+
+    @Test
+    void lostCenterIsListedForAMinuteUnlessItsCityHasACenterAgain() {
+        UUID metropolis = cluster.center("Metropolis").centers().self().id();
+        UUID capitol = cluster.center("Capitol").centers().self().id();
+        assertThat(centers().instances().membershipView().whyMovedFrom(metropolis))
+                .isEqualTo(Placement.Reason.REBALANCE);
+
+        assertThat(centers().instances().isOutnumbered()).isFalse();
+        cluster.center("Metropolis").crash();
+        cluster.center("Capitol").crash();
+        cluster.awaitSize(1);
+        assertThat(centers().instances().isOutnumbered()).isTrue();
+        assertThat(centers().lost())
+                .hasSize(2)
+                .allSatisfy(lost -> assertThat(lost.state()).isEqualTo(Instance.State.LOST));
+        assertThat(centers().instances().membershipView().whyMovedFrom(capitol)).isEqualTo(Placement.Reason.CRASH);
+        assertThat(centers().instances().cityOf(capitol)).contains("Capitol");
+
+        TestCenter newcomer = cluster.start("");
+        cluster.awaitSize(2);
+        assertThat(centers().instances().isOutnumbered())
+                .as("one of the two is replaced")
+                .isFalse();
+        assertThat(newcomer.city()).as("the first that is free").isEqualTo("Metropolis");
+        assertThat(centers().lost()).extracting(Center::city).containsExactly("Capitol");
+        assertThat(centers().joining()).isEmpty();
+
+        UUID left = newcomer.centers().self().id();
+        newcomer.leave();
+        assertThat(centers().instances().membershipView().whyMovedFrom(left)).isEqualTo(Placement.Reason.LEAVE);
+        cluster.pass(Duration.ofSeconds(59));
+        assertThat(centers().lost()).extracting(Center::id).containsExactlyInAnyOrder(metropolis, capitol);
+        cluster.pass(Duration.ofSeconds(1));
+        assertThat(centers().lost()).isEmpty();
+    }
+
+    @Test
+    void memberWithAClaimAndNoStatusIsJoining() {
+        LocalCenter metropolis = cluster.center("Metropolis").centers().self();
+        ForgottenCenters.forget(centers(), metropolis.id());
+
+        await().untilAsserted(() -> assertThat(centers().joining())
+                .singleElement()
+                .satisfies(joining -> {
+                    assertThat(joining.id()).isEqualTo(metropolis.id());
+                    assertThat(joining.city()).isEqualTo("Metropolis");
+                    assertThat(joining.url()).isEqualTo(metropolis.url());
+                    assertThat(joining.state()).isEqualTo(Instance.State.JOINING);
+                    assertThat(joining.startedAt()).isEqualTo(Instant.ofEpochMilli(cluster.now()));
+                }));
+
+        cluster.awaitSize(3);
+        assertThat(centers().joining()).isEmpty();
+    }
+
+    @Test
+    void onlyTheChosenCenterIsToldToShutDown() {
+        List<TestCenter> centers = cluster.centers();
+        List<List<InstanceEvent.ShutdownRequested>> requests = centers.stream()
+                .map(center -> center.events(InstanceEvent.ShutdownRequested.class))
+                .toList();
+
+        assertThat(centers()
+                        .instances()
+                        .shutDown(centers.get(1).centers().self().id()))
+                .isTrue();
+
+        await().untilAsserted(() -> assertThat(requests).extracting(List::size).containsExactly(0, 1, 0));
+    }
+
+    @Test
+    void lastCenterIsNotReservedForShutdown() {
+        assertThat(cluster.centers().parallelStream().map(CentersTests::reserve))
+                .as("at the same time")
+                .contains(false);
+
+        cluster.clear();
+        assertThat(cluster.centers().stream().map(CentersTests::reserve)).containsExactly(true, true, false);
+        assertThat(reserve(cluster.centers().get(0))).as("again").isTrue();
+    }
+
+    private Centers centers() {
+        return gotham.centers();
+    }
+
+    private static boolean reserve(TestCenter center) {
+        return center.centers()
+                .instances()
+                .reserveShutdown(center.centers().self().id());
+    }
+}

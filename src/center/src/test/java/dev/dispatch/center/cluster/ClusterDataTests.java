@@ -1,0 +1,59 @@
+package dev.dispatch.center.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.RingbufferConfig;
+import com.hazelcast.internal.serialization.impl.compact.SchemaWriter;
+import com.hazelcast.test.Accessors;
+import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.center.patrol.TestCluster;
+import dev.dispatch.engine.cluster.member.CompactType;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The data of a cluster that has just started. */
+@Tag("cluster")
+class ClusterDataTests {
+    /** With a few entries, these always have the maximum of backups. */
+    private static final Set<String> SMALL = Set.of("cities", "shutdowns", "runs", "default");
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster("dispatch.cluster.backups=2");
+
+    @Test
+    void allDataHasTheConfiguredBackupsAndSchemasThatEachMemberKnows() {
+        List<TestCenter> centers = cluster.start("Gotham", "Metropolis");
+
+        Config config = centers.get(0).hazelcast().getConfig();
+        assertThat(config.getMapConfigs().values())
+                .filteredOn(map -> !SMALL.contains(map.getName()))
+                .hasSizeGreaterThan(2)
+                .extracting(MapConfig::getBackupCount)
+                .containsOnly(2);
+        assertThat(config.getRingbufferConfigs().values())
+                .filteredOn(ringBuffer -> !ringBuffer.getName().equals("default"))
+                .hasSizeGreaterThan(3)
+                .extracting(RingbufferConfig::getBackupCount)
+                .containsOnly(2);
+        assertThat(config.getUserContext().values())
+                .filteredOn(CompactType.class::isInstance)
+                .hasSizeGreaterThan(20)
+                .allSatisfy(type -> assertThat(centers)
+                        .as(((CompactType<?>) type).typeName())
+                        .allMatch(center -> knowsSchema(center, (CompactType<?>) type)));
+    }
+
+    private static <T> boolean knowsSchema(TestCenter center, CompactType<T> type) {
+        SchemaWriter fields = new SchemaWriter(type.typeName());
+        type.write(fields, type.specimen());
+        return Accessors.getNode(center.hazelcast())
+                        .getSchemaService()
+                        .get(fields.build().getSchemaId())
+                != null;
+    }
+}

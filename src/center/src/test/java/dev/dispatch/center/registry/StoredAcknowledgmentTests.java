@@ -1,0 +1,90 @@
+package dev.dispatch.center.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.center.patrol.TestCluster;
+import dev.dispatch.center.registry.HeroCommand.Enlist;
+import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.RosterMerges;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes that are acknowledged when the store has them. */
+@Tag("cluster")
+class StoredAcknowledgmentTests {
+    @TempDir
+    static Path folder;
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster(
+            "dispatch.store.type=sqlite",
+            "dispatch.store.file=" + folder.resolve(System.nanoTime() + ".db"),
+            "dispatch.store.acknowledge=stored");
+
+    @Test
+    void changeIsNotAcknowledgedIfItsRosterIsLostBeforeItIsSaved() {
+        TestCenter gotham = cluster.start("Gotham");
+        DispatchProperties properties = gotham.bean(DispatchProperties.class);
+        TurnRules rules = gotham.bean(TurnRules.class);
+        Rosters rosters =
+                new Rosters(
+                        gotham.bean(HazelcastInstance.class),
+                        gotham.bean(Instances.class),
+                        RegistryConfiguration.ROSTERS,
+                        true,
+                        "") {
+                    /** As if owner and backups crashed after their answer. */
+                    @Override
+                    public <R extends @Nullable Object> CompletionStage<R> submit(
+                            int key, EntryProcessor<Integer, Roster, R> processor) {
+                        return super.submit(key, processor).thenApply(answer -> {
+                            if (processor instanceof Enlist) {
+                                cluster.pass(Duration.ofSeconds(1));
+                                gotham.hazelcast()
+                                        .getMap(RegistryConfiguration.ROSTERS)
+                                        .delete(key);
+                            }
+                            return answer;
+                        });
+                    }
+                };
+        RosterClient client =
+                new RosterClient(rosters, gotham.centers().instances(), gotham.bean(RosterMerges.class), properties);
+        int key = rosters.key("Batman");
+        Enlist enlist = new Enlist(UUID.randomUUID(), List.of("Batman"), cluster.now(), rules);
+        awaitLoaded(rosters, key);
+
+        assertThatThrownBy(() -> client.execute(key, enlist))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageStartingWith("The heroes were loaded again from the store")
+                .hasMessageEndingWith("the change may or may not have been made");
+        awaitLoaded(rosters, key);
+        cluster.beat();
+        assertThat(gotham.bean(RosterClient.class).execute(key, enlist)).isEqualTo(1);
+    }
+
+    private static void awaitLoaded(Rosters rosters, int key) {
+        await().until(() ->
+                !rosters.sweep(Set.of(key)).toCompletableFuture().join().isEmpty());
+    }
+}

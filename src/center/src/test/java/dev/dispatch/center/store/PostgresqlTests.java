@@ -1,0 +1,195 @@
+package dev.dispatch.center.store;
+
+import static dev.dispatch.center.replay.TestRosters.RULES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.Dialect;
+import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.StoreException;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.TestSettings;
+import java.time.ZoneId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SimpleTimeZone;
+import java.util.TimeZone;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Databases and connections of PostgreSQL that are not as a center would make them. */
+class PostgresqlTests {
+    private static final WorkerSnapshot MIA = RULES.newcomer("Mia 🦸🏽", 1);
+
+    private final PostgresqlServer server = PostgresqlServer.shared();
+
+    private static HikariDataSource connect(String url) {
+        return StoreConfiguration.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+    }
+
+    private static HeroDatabase migrated(HikariDataSource pool) {
+        HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
+        database.migrate();
+        return database;
+    }
+
+    @Test
+    void databaseThatLacksCharactersIsRefused() {
+        try (HikariDataSource pool = connect(server.createDatabase("LATIN1"))) {
+            assertThatThrownBy(() -> migrated(pool))
+                    .isInstanceOf(StoreException.class)
+                    .hasMessage("the store has the encoding LATIN1, which lacks characters of names; "
+                            + "create the database with ENCODING 'UTF8'");
+        }
+    }
+
+    /** In a database without encoding, and by simple queries. */
+    @ParameterizedTest
+    @CsvSource({"SQL_ASCII, ''", "UTF8, ?preferQueryMode=simple"})
+    void heroIsSavedWithAllCharacters(String encoding, String parameters) {
+        try (HikariDataSource pool = connect(server.createDatabase(encoding) + parameters)) {
+            HeroDatabase database = migrated(pool);
+
+            assertThat(save(database)).isEmpty();
+            assertThat(database.find(0, MIA.name())).hasValue(MIA);
+        }
+    }
+
+    @Test
+    void heroThatAnotherTableRefersToIsKept() {
+        String url = server.createDatabase();
+        try (HikariDataSource pool = connect(url)) {
+            HeroDatabase database = migrated(pool);
+            database.save(1, Map.of(0, List.of(new WorkerSnapshot("Robin", RULES.initial(), 1, 0, 4_001, 9, null))));
+            PostgresqlServer.execute(
+                    url,
+                    "CREATE TABLE medals AS SELECT roster, name FROM heroes; "
+                            + "ALTER TABLE medals ADD FOREIGN KEY (roster, name) REFERENCES heroes");
+
+            database.deleteEnded(10, 0, 10);
+            assertThat(database.find(0, "Robin")).isPresent();
+        }
+    }
+
+    /** As a standby that has become the primary, or a replica whose disk had been full. */
+    @Test
+    void savingGoesOnWhenTheServerAcceptsWritesAgain() {
+        String url = server.createDatabase();
+        try (HikariDataSource pool = connect(url)) {
+            HeroDatabase database = migrated(pool);
+            String change = "ALTER DATABASE %s %s default_transaction_read_only";
+            String name = url.substring(url.lastIndexOf('/') + 1);
+            PostgresqlServer.execute(server.url("postgres"), change.formatted(name, "SET") + " = on");
+            pool.getHikariPoolMXBean().softEvictConnections();
+            assertThatThrownBy(() -> save(database)).hasMessageContaining("read-only");
+            PostgresqlServer.execute(server.url("postgres"), change.formatted(name, "RESET"));
+
+            await().ignoreExceptions().until(() -> save(database).isEmpty());
+        }
+    }
+
+    private static Map<WorkerSnapshot, String> save(HeroDatabase database) {
+        return database.save(1, Map.of(0, List.of(MIA)));
+    }
+
+    @Test
+    void poolerCanGiveEachTransactionAnotherSession() throws Exception {
+        String url = server.pool(server.createDatabase());
+        ExecutorService threads = Executors.newFixedThreadPool(4);
+        try (HikariDataSource pool = connect(url)) {
+            HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
+            await().ignoreExceptions().untilAsserted(database::migrate);
+            Callable<Boolean> saveAndFind = () ->
+                    save(database).isEmpty() && database.find(0, MIA.name()).isPresent();
+
+            for (Future<Boolean> saved : threads.invokeAll(Collections.nCopies(200, saveAndFind))) {
+                assertThat(saved.get()).isTrue();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    void serverNeedNotKnowTheTimeZoneOfTheCenter() {
+        String url = server.createDatabase();
+        TimeZone zone = TimeZone.getDefault();
+        TimeZone.setDefault(new SimpleTimeZone(0, "IST"));
+        ZoneId systemZone = ZoneId.systemDefault();
+        DispatchProperties settings = TestSettings.of(
+                "dispatch.store.url=" + url,
+                "dispatch.store.username=" + PostgresqlServer.USER,
+                "dispatch.store.password=" + PostgresqlServer.PASSWORD);
+        try (HikariDataSource pool = new HeroStoreConfiguration().storeConnections(settings)) {
+            assertThat(save(migrated(pool))).isEmpty();
+            assertThat(ZoneId.systemDefault()).isEqualTo(systemZone);
+        } finally {
+            TimeZone.setDefault(zone);
+        }
+    }
+
+    @Test
+    void parametersOfTheUrlOverrideDefaults() {
+        String url = "jdbc:postgresql://host/heroes";
+        try (HikariDataSource defaults = StoreConfiguration.postgresql(url, null, null);
+                HikariDataSource parameters = StoreConfiguration.postgresql(
+                        url
+                                + "?socketTimeout=7&ApplicationName=gotham&sslmode=require&user=robin&password=a%26b&unknown=1",
+                        null,
+                        null);
+                HikariDataSource settings = StoreConfiguration.postgresql(
+                        url + "?socketTimeout=7&user=robin&password=wrong", "batman", "sesame")) {
+            assertThat(driver(defaults))
+                    .returns(30, PGSimpleDataSource::getSocketTimeout)
+                    .returns("dispatch", PGSimpleDataSource::getApplicationName);
+            assertThat(driver(parameters))
+                    .returns(7, PGSimpleDataSource::getSocketTimeout)
+                    .returns("gotham", PGSimpleDataSource::getApplicationName)
+                    .returns("require", PGSimpleDataSource::getSslMode)
+                    .returns("robin", PGSimpleDataSource::getUser)
+                    .returns("a&b", PGSimpleDataSource::getPassword);
+            assertThat(driver(settings))
+                    .returns(7, PGSimpleDataSource::getSocketTimeout)
+                    .returns("batman", PGSimpleDataSource::getUser)
+                    .returns("sesame", PGSimpleDataSource::getPassword);
+        }
+    }
+
+    private static PGSimpleDataSource driver(HikariDataSource pool) {
+        return (PGSimpleDataSource) pool.getDataSource();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "jdbc:postgresql://robin:sesame@host/heroes",
+                "jdbc:postgresql://host?password=sesame",
+                "jdbc:postgresql://host/heroes?password=sesame%",
+                "jdbc:postgresql://host:port/heroes?password=sesame"
+            })
+    @ExtendWith(OutputCaptureExtension.class)
+    void malformedUrlIsRefusedWithoutItsPassword(String url, CapturedOutput output) {
+        assertThatThrownBy(() -> StoreConfiguration.postgresql(url, null, null))
+                .isInstanceOf(StartRefusedException.class)
+                .hasMessageStartingWith("DISPATCH_STORE_URL=***: ")
+                .message()
+                .doesNotContain("sesame");
+        assertThat(output).doesNotContain("sesame");
+    }
+}

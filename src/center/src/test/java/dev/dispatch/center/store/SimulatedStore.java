@@ -1,0 +1,154 @@
+package dev.dispatch.center.store;
+
+import static dev.dispatch.center.replay.TestRosters.RULES;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.center.registry.SimulatedRegistry;
+import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.Dialect;
+import dev.dispatch.engine.store.StoreFile;
+import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.testing.TestSettings;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** The real tables and statements in an SQLite database in memory, for the simulator. Each thread has one, which its simulations share. */
+public final class SimulatedStore {
+    private static final CenterProperties RESUMING = TestSettings.of(CenterProperties.class);
+    private static final CenterProperties CATCHING_UP =
+            TestSettings.of(CenterProperties.class, "dispatch.store.after-outage=catch-up");
+
+    private static final ThreadLocal<SimulatedStore> STORE = ThreadLocal.withInitial(SimulatedStore::new);
+
+    private final DataSource source = new SingleConnectionDataSource("jdbc:sqlite::memory:", true);
+    private final JdbcTemplate jdbc = new JdbcTemplate(source);
+    private final HeroDatabase database = new HeroDatabase(source, Dialect.SQLITE, "memory", "dispatch", RULES);
+
+    /** What is between a center and the database. It may wait, and throw exceptions. */
+    public interface Connection {
+        /** Runs a transaction, perhaps later, which saves these heroes. */
+        public <T> T write(Supplier<T> transaction, Map<Integer, List<WorkerSnapshot>> heroes);
+
+        HeroRoster read(int roster, Supplier<HeroRoster> transaction);
+    }
+
+    /** What one center does with its store: the product's classes. */
+    public final class Center {
+        private final ClusterRun run;
+        private final RosterStore store;
+        private Map<Integer, List<WorkerSnapshot>> saved = Map.of();
+
+        public Center(
+                Connection connection,
+                HazelcastInstance hazelcast,
+                SimulatedRegistry registry,
+                InstantSource clock,
+                TurnRules rules,
+                DispatchProperties properties,
+                boolean resumes) {
+            HeroDatabase own = new HeroDatabase(source, Dialect.SQLITE, "memory", "dispatch", rules) {
+                @Override
+                public <T> T write(Function<JdbcTemplate, T> statements) {
+                    return connection.write(() -> super.write(statements), saved);
+                }
+
+                @Override
+                Map<WorkerSnapshot, String> save(int number, Map<Integer, List<WorkerSnapshot>> heroes) {
+                    saved = heroes;
+                    try {
+                        return super.save(number, heroes);
+                    } finally {
+                        saved = Map.of();
+                    }
+                }
+
+                @Override
+                HeroRoster load(int roster, long now, boolean resumed) {
+                    return connection.read(roster, () -> super.load(roster, now, resumed));
+                }
+            };
+            Rosters rosters = registry.rosters();
+            Instances centers = registry.centers();
+            CenterProperties settings = resumes ? RESUMING : CATCHING_UP;
+            StoreFile file = new StoreFile(properties, new HikariDataSource());
+            // Its time stands still: only beat() makes a heartbeat due
+            run = new ClusterRun(hazelcast, rosters, centers, rules, clock, settings, own, file) {
+                @Override
+                long nanoTime() {
+                    return 0;
+                }
+            };
+            StoreStatus status = new StoreStatus(new SimpleMeterRegistry());
+            store = new RosterStore(rosters, run, file, rules, clock, settings, own, status, event -> {}) {
+                @Override
+                void load(Set<Integer> keys) {
+                    keys.forEach(this::load); // threads of its own would not be simulated
+                }
+            };
+        }
+
+        /** Loads missing rosters and saves changes until there are no more. */
+        public void loadAndSave() {
+            while (store.loadAndSave()) {}
+        }
+
+        /** Has the next call report that the cluster is alive. */
+        public void beat() {
+            run.suspect();
+        }
+    }
+
+    private SimulatedStore() {
+        database.migrate();
+    }
+
+    /** The database of this thread, without heroes and runs. */
+    public static SimulatedStore empty() {
+        SimulatedStore store = STORE.get();
+        store.jdbc.execute("DROP TRIGGER IF EXISTS fault");
+        store.jdbc.update("DELETE FROM heroes");
+        store.jdbc.update("DELETE FROM runs");
+        return store;
+    }
+
+    /** By how much the deadlines of a hero have moved that enlisted in this run. */
+    public long shiftSince(int run) {
+        return database.runs().all().stream()
+                .filter(each -> each.number() > run)
+                .mapToLong(Run::shiftMillis)
+                .sum();
+    }
+
+    public HeroRoster load(int roster, long now, boolean resumes) {
+        return database.load(roster, now, resumes);
+    }
+
+    /** All rows of a roster by name. */
+    public Map<String, WorkerSnapshot> rows(int roster) {
+        Map<String, WorkerSnapshot> rows = new TreeMap<>();
+        database.load(roster, 0).forEach(stored -> rows.put(stored.hero().name(), stored.hero()));
+        return rows;
+    }
+
+    /** Plants a fault: a new state of a hero replaces its row if this condition holds. */
+    public void replaceRowsIf(String condition) {
+        jdbc.execute("CREATE TRIGGER fault BEFORE INSERT ON heroes BEGIN "
+                + "DELETE FROM heroes WHERE roster = NEW.roster AND name = NEW.name AND " + condition + "; END");
+    }
+}

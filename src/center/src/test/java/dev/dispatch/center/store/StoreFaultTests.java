@@ -1,0 +1,196 @@
+package dev.dispatch.center.store;
+
+import static dev.dispatch.center.replay.TestRosters.RULES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.center.patrol.TestCluster;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.Dialect;
+import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.testing.PatientWaits;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.worker.WorkersUnavailableException;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Running centers whose store fails, on a real PostgreSQL. */
+@Tag("cluster")
+class StoreFaultTests {
+    private final PostgresqlServer server = PostgresqlServer.shared();
+    private final String url = server.createDatabase();
+
+    @RegisterExtension
+    final TestCluster cluster = new TestCluster(
+            "dispatch.store.url=" + url + "?connectTimeout=1&socketTimeout=5",
+            "dispatch.store.username=" + PostgresqlServer.USER,
+            "dispatch.store.password=" + PostgresqlServer.PASSWORD,
+            "dispatch.hero.max-wound=0");
+
+    /** For the tests of other classes, which share the server. */
+    @AfterEach
+    void startServer() {
+        server.start();
+    }
+
+    /** Nobody can know before which heroes there are. */
+    @Test
+    void changesAreRefusedUntilTheStoreAnswersAndTheCenterEndsIfItRefuses() {
+        new HeroDatabase(
+                        StoreConfiguration.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD),
+                        Dialect.POSTGRESQL,
+                        url,
+                        "other",
+                        RULES)
+                .migrate();
+        server.stop();
+        TestCenter gotham = cluster.start("Gotham");
+        List<StartRefusedException> refusals = gotham.events(StartRefusedException.class);
+
+        assertThat(gotham.bean(StoreStatus.class).failure()).startsWith(url);
+        assertThatThrownBy(() -> gotham.enlist("Batman"))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageContaining("loaded");
+        assertThat(gotham.bean(Rosters.class).wereLoaded()).isFalse();
+        server.start();
+
+        await().untilAsserted(() -> assertThat(refusals)
+                .singleElement()
+                .satisfies(refusal -> assertThat(refusal)
+                        .hasMessageContaining("belongs to the cluster other, and DISPATCH_CLUSTER_NAME is dispatch")));
+    }
+
+    /** Somebody has put another database in the place of the old one. */
+    @Test
+    void oldestCenterKeepsHeroesThatNoOtherCenterHas() {
+        TestCenter gotham = cluster.start("Gotham");
+        gotham.enlist("Batman");
+        RunningStore.awaitSaved(cluster);
+        server.stop();
+        TestCenter metropolis = cluster.start("Metropolis");
+        TestCenter capitol = cluster.start("Capitol");
+        cluster.awaitSize(3);
+        gotham.leave();
+        List<StartRefusedException> refusals = metropolis.events(StartRefusedException.class);
+        List<StartRefusedException> others = capitol.events(StartRefusedException.class);
+        // as soon as the server answers, and so before a center joins the run
+        CompletableFuture<Void> deletion = CompletableFuture.runAsync(() -> await().ignoreExceptions()
+                .pollInterval(Duration.ofMillis(5))
+                .untilAsserted(() -> PostgresqlServer.execute(url, "DELETE FROM runs")));
+        server.start();
+        deletion.join();
+
+        await().untilAsserted(() -> {
+            assertThat(others).hasSize(1);
+            assertThat(metropolis.bean(StoreStatus.class).failure())
+                    .contains("is not the store of the running cluster");
+        });
+        assertThat(refusals).isEmpty();
+        assertThat(metropolis.registry().find("Batman")).isPresent();
+    }
+
+    @Test
+    void heroesAreSavedInSpiteOfAccidentsInTheDatabase() {
+        TestCenter gotham = cluster.start("Gotham");
+        gotham.heroes().enlist(100);
+        RunningStore.awaitSaved(cluster);
+
+        PostgresqlServer.execute(url, "ALTER TABLE heroes ADD CHECK (name <> 'Robin')");
+        gotham.enlist("Robin");
+        gotham.heroes().enlist(50);
+        StoreStatus status = gotham.bean(StoreStatus.class);
+        await().untilAsserted(() -> {
+            cluster.beat();
+            assertThat(status.rejected()).isEqualTo(1);
+            assertThat(status.unsaved()).isEqualTo(1);
+        });
+        assertThat(status.isSafe()).isFalse();
+        gotham.registry().terminate("Robin");
+        RunningStore.awaitSaved(cluster);
+        assertThat(status.isSafe()).isTrue();
+
+        PostgresqlServer.execute(url, "TRUNCATE heroes");
+        gotham.enlist("Catwoman"); // its save must not hide the loss
+        RunningStore.awaitSaved(cluster);
+        PostgresqlServer.execute(url, "DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+        RunningStore.awaitSaved(cluster);
+        assertThat(gotham.registry().count()).isEqualTo(151);
+    }
+
+    @Test
+    void heroesAreSavedAfterOutagesOfTheServer() throws Exception {
+        TestCenter gotham = cluster.start("Gotham");
+        gotham.enlist("Batman");
+        RunningStore.awaitSaved(cluster);
+
+        server.signal("STOP");
+        gotham.heroes().enlist(300);
+        RunningStore.awaitFailure(cluster, gotham, url + " failed: ");
+        server.start();
+        RunningStore.awaitSaved(cluster);
+
+        killServerWhileHeroesAreSaved(gotham);
+        StoreStatus status = gotham.bean(StoreStatus.class);
+        await().until(() -> status.failure() != null);
+        gotham.enlist("Catwoman"); // the last save may have succeeded nevertheless
+        RunningStore.awaitFailure(cluster, gotham, url + " failed: ");
+        server.start();
+        RunningStore.awaitSaved(cluster);
+
+        // A replica that lacked the last commits has taken over
+        PostgresqlServer.execute(url, "DELETE FROM heroes");
+        server.stop();
+        gotham.enlist("Robin");
+        RunningStore.awaitFailure(cluster, gotham, url);
+        assertThat(gotham.bean(Rosters.class).wereLoaded()).isTrue();
+        server.start();
+        RunningStore.awaitSaved(cluster);
+
+        server.stop();
+        gotham.enlist("Wonder Woman");
+        RunningStore.awaitFailure(cluster, gotham, url);
+        Counter errors =
+                gotham.bean(MeterRegistry.class).get("dispatch.store.errors").counter();
+        double before = errors.count();
+        CompletableFuture<Void> stop = CompletableFuture.runAsync(gotham::leave);
+        await().until(() -> errors.count() > before);
+        server.start();
+        assertThat(stop).succeedsWithin(PatientWaits.LIMIT);
+        TestCenter again = cluster.start("Gotham");
+        assertThat(again.registry().count()).isEqualTo(3_304);
+    }
+
+    private void killServerWhileHeroesAreSaved(TestCenter center) throws Exception {
+        try (Connection stranger = DriverManager.getConnection(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+                Statement statement = stranger.createStatement()) {
+            stranger.setAutoCommit(false);
+            statement.execute("LOCK TABLE heroes");
+            center.heroes().enlist(3_000);
+            await().until(() -> isSaving(statement));
+            server.kill();
+        }
+    }
+
+    private static boolean isSaving(Statement statement) throws SQLException {
+        String waiting = "SELECT FROM pg_locks WHERE NOT granted AND relation = 'heroes'::regclass";
+        try (ResultSet result = statement.executeQuery(waiting)) {
+            return result.next();
+        }
+    }
+}

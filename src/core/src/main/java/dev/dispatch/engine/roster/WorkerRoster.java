@@ -1,0 +1,603 @@
+package dev.dispatch.engine.roster;
+
+import dev.dispatch.engine.roster.WorkerEntry.Attempt;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A roster of an application, whose turns run once: begins and ends attempts, and changes workers between two turns. One attempt of a name runs
+ * at a time, also across workers of the same name.
+ */
+public final class WorkerRoster extends Roster {
+    /** How soon a worker is looked at again that waits for a namesake, another suspect or the store. */
+    private static final long RECHECK_MILLIS = 50;
+
+    private static final long HOLD_MILLIS = 1_000;
+
+    /** Of the turns that a worker takes within this time, the store gets only the last one. */
+    public static final long MERGED_TURNS_MILLIS = 30_000;
+
+    /** The heap for one copy of a worker without its name and state, and for a tombstone or the answer to a command. */
+    private static final int WORKER_BYTES = 200;
+
+    private static final int ENTRY_BYTES = 150;
+
+    private final EntryColumns workers;
+
+    /** The running attempts of workers that were terminated, by name. */
+    private final Map<String, Attempt> orphans = new TreeMap<>();
+
+    /** The first token of the latest exchange, by process. An earlier one can arrive later, and must change nothing. */
+    private final Map<UUID, Long> exchanges = new TreeMap<>();
+
+    /** As the latest {@link Request} said. */
+    private boolean isOutnumbered;
+
+    /**
+     * True from a merge until the next exchange of the home. A merge can bring back attempts whose process has already reported their end,
+     * and never will again. So the home then ends all attempts but its own.
+     */
+    private boolean isMerged;
+
+    /**
+     * What a process tells the roster.
+     *
+     * @param here the member of the process, now
+     * @param request null if the roster does not live there: a former home only delivers its last results
+     * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
+     * @param running the tokens of attempts without a result yet
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    public record Exchange(
+            Placement here, UUID process, @Nullable Request request, long firstToken, Results results, long[] running) {
+        /** The same from a former home. */
+        public Exchange fromElsewhere() {
+            return new Exchange(here, process, null, firstToken, results, running);
+        }
+    }
+
+    /**
+     * The home of a roster asks for due turns.
+     *
+     * @param processes those of the cluster; attempts at others are lost
+     * @param isOutnumbered whether the home may be on the smaller side of a split
+     * @param limit how many turns it can take
+     * @param takesSuspect whether one of them may be {@linkplain WorkerEntry#isSuspect suspect}
+     * @param awaitsStore whether a turn begins only when the store has the state before it
+     */
+    public record Request(
+            Set<UUID> processes, boolean isOutnumbered, int limit, boolean takesSuspect, boolean awaitsStore) {}
+
+    /** How an attempt has ended. */
+    public enum Outcome {
+        COMPLETED,
+        /** The worker ends. */
+        FINISHED,
+        FAILED,
+        /** Counts like a lost process, because the next attempt may end one. */
+        OUT_OF_MEMORY
+    }
+
+    /**
+     * What came of an attempt, how a new worker begins, or its new deadline.
+     *
+     * @param state the next state; null unless the attempt was completed
+     * @param next when the next turn or attempt is due
+     * @param failure why the attempt failed; empty if it did not
+     * @param tookMillis the duration of the attempt
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    public record Result(
+            String name,
+            long token,
+            byte @Nullable [] state,
+            Deadline next,
+            String failure,
+            Outcome outcome,
+            int tookMillis) {
+        public static Result ofNew(String name, byte[] state, Deadline first) {
+            return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0);
+        }
+
+        /** For {@link #reschedule}. */
+        public static Result ofDeadline(String name, long revision, Deadline next) {
+            return new Result(name, revision, new byte[0], next, "", Outcome.COMPLETED, 0);
+        }
+
+        public boolean isFailure() {
+            return outcome == Outcome.FAILED || outcome == Outcome.OUT_OF_MEMORY;
+        }
+    }
+
+    /**
+     * Results in columns, which take a fraction of the time to send.
+     *
+     * @param lengths of the states, or, without one, minus the ordinal of the outcome
+     * @param states one after the other
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    public record Results(
+            String[] names,
+            long[] tokens,
+            long[] nextTurnAt,
+            long[] schedules,
+            long[] plannedAt,
+            String[] failures,
+            int[] tookMillis,
+            int[] lengths,
+            byte[] states) {
+        private static final Outcome[] OUTCOMES = Outcome.values();
+
+        public static Results of(List<Result> results) {
+            ByteArrayOutputStream states = new ByteArrayOutputStream();
+            results.stream().map(Result::state).filter(Objects::nonNull).forEach(states::writeBytes);
+            return new Results(
+                    results.stream().map(Result::name).toArray(String[]::new),
+                    results.stream().mapToLong(Result::token).toArray(),
+                    results.stream().mapToLong(result -> result.next().at()).toArray(),
+                    results.stream()
+                            .mapToLong(result -> result.next().schedule())
+                            .toArray(),
+                    results.stream()
+                            .mapToLong(result -> result.next().plannedAt())
+                            .toArray(),
+                    results.stream().map(Result::failure).toArray(String[]::new),
+                    results.stream().mapToInt(Result::tookMillis).toArray(),
+                    results.stream().mapToInt(Results::length).toArray(),
+                    states.toByteArray());
+        }
+
+        private static int length(Result result) {
+            return result.state() == null ? -result.outcome().ordinal() : result.state().length;
+        }
+
+        public void forEach(Consumer<Result> action) {
+            int end = 0;
+            for (int i = 0; i < names.length; i++) {
+                int start = end;
+                end += Math.max(0, lengths[i]);
+                byte[] state = lengths[i] < 0 ? null : Arrays.copyOfRange(states, start, end);
+                action.accept(new Result(
+                        names[i],
+                        tokens[i],
+                        state,
+                        new Deadline(nextTurnAt[i], schedules[i], plannedAt[i]),
+                        failures[i],
+                        OUTCOMES[Math.max(0, -lengths[i])],
+                        tookMillis[i]));
+            }
+        }
+    }
+
+    /**
+     * The answer to an exchange.
+     *
+     * @param due the workers whose turns the process must run now, with their {@link WorkerEntry#attempt}
+     * @param revoked the running attempts whose results will be refused
+     * @param nextTurnAt when the next turn is due that no process has yet
+     * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
+     * @param hasSuspect whether the turn of a suspect is due that no process has yet
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Answer(
+            List<WorkerSnapshot> due, long[] revoked, long nextTurnAt, long waitingSince, boolean hasSuspect) {
+        public Answer(long[] revoked) {
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false);
+        }
+    }
+
+    /** A number of workers, how many of them are failing and paused, and the heap for one copy of their rosters. */
+    public record Count(long workers, long failing, long paused, long bytes) {
+        public static final Count NONE = new Count(0, 0, 0, 0);
+
+        public Count plus(Count other) {
+            return new Count(
+                    workers + other.workers, failing + other.failing, paused + other.paused, bytes + other.bytes);
+        }
+    }
+
+    /**
+     * What a copy has besides its {@link RosterSnapshot}.
+     *
+     * @param orphans the names of terminated workers of which an attempt still runs
+     * @param processes those that exchange with the roster, with the first token of the latest {@code exchanges}
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    public record Extras(
+            WorkerEntry[] entries,
+            String[] orphans,
+            Attempt[] attempts,
+            UUID[] processes,
+            long[] exchanges,
+            boolean isOutnumbered,
+            boolean isMerged) {}
+
+    public WorkerRoster() {
+        this(new EntryColumns());
+    }
+
+    private WorkerRoster(EntryColumns workers) {
+        super(workers);
+        this.workers = workers;
+    }
+
+    /** See {@link #listChangesFrom}. */
+    public static WorkerRoster stored(long position) {
+        WorkerRoster roster = new WorkerRoster();
+        roster.listChangesFrom(position);
+        return roster;
+    }
+
+    /** Restores a copy, whose arrays become part of the roster. */
+    public static WorkerRoster of(RosterSnapshot snapshot, Extras extras) {
+        WorkerRoster restored = new WorkerRoster();
+        restored.load(snapshot);
+        restored.isOutnumbered = extras.isOutnumbered();
+        restored.isMerged = extras.isMerged();
+        restored.workers.entries = extras.entries();
+        for (int i = 0; i < extras.orphans().length; i++) {
+            restored.orphans.put(extras.orphans()[i], extras.attempts()[i]);
+        }
+        for (int i = 0; i < extras.processes().length; i++) {
+            restored.exchanges.put(extras.processes()[i], extras.exchanges()[i]);
+        }
+        return restored;
+    }
+
+    public Extras extras() {
+        return new Extras(
+                Arrays.copyOf(workers.entries, workers.size()),
+                orphans.keySet().toArray(String[]::new),
+                orphans.values().toArray(Attempt[]::new),
+                exchanges.keySet().toArray(UUID[]::new),
+                exchanges.values().stream().mapToLong(Long::longValue).toArray(),
+                isOutnumbered,
+                isMerged);
+    }
+
+    @Override
+    protected Roster empty() {
+        return new WorkerRoster();
+    }
+
+    @Override
+    protected void beforeTermination(int slot) {
+        Attempt attempt = workers.entries[slot].attempt();
+        if (attempt != null) {
+            orphans.put(workers.name[slot], attempt);
+        }
+    }
+
+    @Override
+    protected void addMerged(Roster side) {
+        WorkerRoster other = (WorkerRoster) side;
+        isMerged = true;
+        other.exchanges.forEach((process, token) -> exchanges.merge(process, token, Math::max));
+        other.orphans.forEach((name, attempt) ->
+                orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
+    }
+
+    @Override
+    protected long dueAt(int slot) {
+        WorkerEntry entry = workers.entries[slot];
+        if (entry.attempt() != null) {
+            return isMerged ? workers.nextTurnAt[slot] : Roster.NEVER;
+        }
+        return entry.paused() ? Roster.NEVER : Math.max(workers.nextTurnAt[slot], entry.heldUntil());
+    }
+
+    /** Enlists workers whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
+    public int enlist(UUID command, Results newcomers, long now) {
+        Map<String, Result> byName = new LinkedHashMap<>();
+        newcomers.forEach(each -> byName.putIfAbsent(each.name(), each));
+        return enlist(command, byName.keySet(), now, (name, at) -> {
+            Result given = Objects.requireNonNull(byName.get(name));
+            WorkerEntry first = new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now);
+            return new WorkerSnapshot(name, first, at, 0, given.next().at(), 0, null);
+        });
+    }
+
+    /** Estimates the heap for one copy of a worker. */
+    public static long bytes(String name, byte[] state) {
+        return (long) WORKER_BYTES + name.length() + state.length;
+    }
+
+    public Count count() {
+        long failing = 0;
+        long paused = 0;
+        long bytes = (long) ENTRY_BYTES
+                * (tombstones(Tombstone.Cause.TERMINATED).entries.size() + processed.entries.size());
+        for (int slot = 0; slot < workers.size(); slot++) {
+            WorkerEntry entry = workers.entries[slot];
+            failing += entry.isFailing() ? 1 : 0;
+            paused += entry.paused() ? 1 : 0;
+            bytes += bytes(workers.name[slot], entry.state());
+            bytes += entry.failure() == null
+                    ? 0
+                    : ENTRY_BYTES + entry.failure().message().length();
+        }
+        return new Count(workers.size(), failing, paused, bytes);
+    }
+
+    /** What came of a change of a worker. Unless it is made, the next attempt waits for a second, so that a retry can come first. */
+    public enum Update {
+        MADE,
+        /** An attempt of its turn runs. */
+        BUSY,
+        /** The worker is gone, or has changed since it was read. */
+        OUTDATED
+    }
+
+    /**
+     * Replaces the state of a worker between two turns. A repeated command changes nothing and returns the same.
+     *
+     * @param enlistedAt of the worker that was read, as is its {@link WorkerEntry#revision}
+     * @param isEqual whether the state is known to equal the present one, whatever its bytes; the turn keeps its id then
+     */
+    public Update update(
+            UUID command,
+            String name,
+            long enlistedAt,
+            long revision,
+            byte[] state,
+            boolean isEqual,
+            Deadline next,
+            long now) {
+        if (processed.answerTo(command, now) != null) {
+            return Update.MADE;
+        }
+        int slot = workers.find(name);
+        if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
+            return Update.OUTDATED;
+        }
+        WorkerEntry entry = workers.entries[slot];
+        if (entry.attempt() != null || entry.revision() != revision) {
+            workers.entries[slot] = entry.held(now + HOLD_MILLIS);
+            return entry.attempt() != null ? Update.BUSY : Update.OUTDATED;
+        }
+        change(slot, entry.updated(state, isEqual, next, nextVersion(entry, now)), next.at(), true);
+        processed.record(command, 1, now);
+        return Update.MADE;
+    }
+
+    /**
+     * Sets the deadlines of workers whose schedule has changed with the application, and returns how many. Skips workers that run, or have
+     * changed since they were read. Idempotent.
+     *
+     * @param deadlines each with the {@link WorkerEntry#revision} that was read as its token
+     */
+    public int reschedule(Results deadlines) {
+        int[] rescheduled = {0};
+        deadlines.forEach(result -> {
+            int slot = workers.find(result.name());
+            WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entries[slot];
+            if (entry != null && entry.attempt() == null && entry.revision() == result.token()) {
+                change(slot, entry.rescheduled(result.next()), result.next().at(), true);
+                rescheduled[0]++;
+            }
+        });
+        return rescheduled[0];
+    }
+
+    /** How somebody intervenes in the turns of workers. */
+    public enum Steering {
+        /** The next turn is due now. Does not apply to paused workers. */
+        RUN,
+        PAUSE,
+        RESUME
+    }
+
+    /** Steers the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
+    public int steer(UUID command, WorkerSelection selection, Steering steering, long now) {
+        Integer answer = processed.answerTo(command, now);
+        if (answer != null) {
+            return answer;
+        }
+        int steered = 0;
+        for (int slot : selection.slots(workers)) {
+            WorkerEntry entry = workers.entries[slot];
+            long next = workers.nextTurnAt[slot];
+            if (steering == Steering.RUN) {
+                if (entry.paused()) {
+                    continue;
+                }
+                // Another time than that of the running attempt tells that one more is wanted
+                next = entry.attempt() == null
+                        ? Math.min(next, now)
+                        : entry.attempt().dueAt() - 1;
+            }
+            change(slot, entry.steered(steering == Steering.PAUSE, nextVersion(entry, now)), next, true);
+            steered++;
+        }
+        return processed.record(command, steered, now);
+    }
+
+    /**
+     * A version is the time of its change, but the smaller side of a split only counts on. So its state wins a merge only if the larger side
+     * has not changed the worker.
+     */
+    private long nextVersion(WorkerEntry entry, long now) {
+        return isOutnumbered ? entry.version() + 1 : Math.max(now, entry.version() + 1);
+    }
+
+    private void change(int slot, WorkerEntry entry, long nextTurnAt, boolean isToBeSaved) {
+        workers.entries[slot] = entry;
+        workers.nextTurnAt[slot] = nextTurnAt;
+        if (isToBeSaved && changes != null) {
+            changes.add(workers.name[slot], null, workers.size());
+        }
+    }
+
+    /** Ends attempts and begins others. */
+    public Answer exchange(Exchange exchange) {
+        if (exchanges.getOrDefault(exchange.process(), Long.MIN_VALUE) >= exchange.firstToken()) {
+            return new Answer(new long[0]);
+        }
+        Request request = exchange.request();
+        if (request != null) {
+            exchanges.keySet().retainAll(request.processes());
+            isOutnumbered = request.isOutnumbered();
+        }
+        exchanges.put(exchange.process(), exchange.firstToken());
+        long now = exchange.here().since().toEpochMilli();
+        expire(now);
+        if (request != null && !isAt(exchange.here().centerId())) {
+            moveTo(exchange.here(), null);
+        }
+        // A result from a former home is always saved: the present one may be stopping, and have saved its rest
+        exchange.results().forEach(result -> end(result, now, request == null || request.awaitsStore()));
+        if (request != null && isMerged) {
+            isMerged = false;
+            endForeignAttempts(exchange.process(), request.processes());
+        }
+        Set<Long> running = Arrays.stream(exchange.running()).boxed().collect(Collectors.toCollection(HashSet::new));
+        orphans.values().removeIf(attempt -> isOver(attempt, exchange, running));
+        Predicate<String> isUnsaved =
+                request != null && request.awaitsStore() && changes != null ? changes.unsaved() : name -> false;
+
+        int[] ready = new int[workers.size()];
+        int count = 0;
+        long next = Roster.NEVER;
+        long waitingSince = Roster.NEVER;
+        int suspects = 0;
+        for (int slot = 0; slot < ready.length; slot++) {
+            long begin = workers.nextTurnAt[slot];
+            if (begin <= now) {
+                begin = settle(slot, exchange, running, now);
+            }
+            if (begin > now) {
+                next = Math.min(next, begin);
+            } else if (request == null
+                    || isUnsaved.test(workers.name[slot])
+                    || (!orphans.isEmpty() && orphans.containsKey(workers.name[slot]))
+                    || (workers.entries[slot].isSuspect() && (++suspects > 1 || !request.takesSuspect()))) {
+                next = Math.min(next, now + RECHECK_MILLIS);
+                waitingSince = Math.min(waitingSince, workers.entries[slot].dueSince(begin));
+            } else {
+                ready[count++] = slot;
+            }
+        }
+        int limit = request == null ? 0 : request.limit();
+        if (count > limit) {
+            ready = Arrays.stream(ready, 0, count)
+                    .boxed()
+                    .sorted(Comparator.comparingLong(slot -> workers.nextTurnAt[slot]))
+                    .mapToInt(Integer::intValue)
+                    .toArray();
+            next = workers.nextTurnAt[ready[limit]];
+            for (int place = limit; place < count; place++) {
+                waitingSince = Math.min(waitingSince, workers.entries[ready[place]].dueSince(dueAt(ready[place])));
+            }
+            count = limit;
+        }
+        List<WorkerSnapshot> due = new ArrayList<>(count);
+        for (int place = 0; place < count; place++) {
+            int slot = ready[place];
+            workers.entries[slot] = workers.entries[slot].running(
+                    new Attempt(exchange.firstToken() + place, exchange.process(), workers.nextTurnAt[slot], now));
+            due.add(workers.saved(slot));
+        }
+        return new Answer(due, revoked(running), next, waitingSince, suspects > 0);
+    }
+
+    /** Attempts of lost processes stay, as {@link #settle} counts them. */
+    private void endForeignAttempts(UUID home, Set<UUID> processes) {
+        orphans.values().removeIf(attempt -> !attempt.process().equals(home));
+        for (int slot = 0; slot < workers.size(); slot++) {
+            Attempt attempt = workers.entries[slot].attempt();
+            if (attempt != null && !attempt.process().equals(home) && processes.contains(attempt.process())) {
+                change(slot, workers.entries[slot].running(null), attempt.dueAt(), false);
+            }
+        }
+    }
+
+    /** Those of the running attempts that belong to no worker. */
+    private long[] revoked(Set<Long> running) {
+        if (!running.isEmpty()) {
+            // A turn can be due later by the clock of this member than by that of a former home
+            IntStream.range(0, workers.size())
+                    .mapToObj(slot -> workers.entries[slot].attempt())
+                    .filter(Objects::nonNull)
+                    .forEach(attempt -> running.remove(attempt.token()));
+        }
+        return running.stream().mapToLong(Long::longValue).toArray();
+    }
+
+    /**
+     * Ends the attempt of a worker whose turn is due if it no longer runs. Returns when the next one may begin; {@link Roster#NEVER} if that
+     * depends on something else than time.
+     */
+    private long settle(int slot, Exchange exchange, Set<Long> running, long now) {
+        WorkerEntry entry = workers.entries[slot];
+        Attempt attempt = entry.attempt();
+        if (attempt != null && !isOver(attempt, exchange, running)) {
+            running.remove(attempt.token());
+        } else if (attempt != null && attempt.process().equals(exchange.process())) {
+            change(slot, entry.running(null), attempt.dueAt(), false); // an answer was lost, or the process stops
+        } else if (attempt != null) {
+            lose(slot, entry, attempt, now);
+        }
+        return dueAt(slot);
+    }
+
+    private void lose(int slot, WorkerEntry entry, Attempt attempt, long now) {
+        change(slot, entry.lost(attempt, now, nextVersion(entry, now)), attempt.dueAt(), entry.isSuspect());
+    }
+
+    private static boolean isOver(Attempt attempt, Exchange exchange, Set<Long> running) {
+        return attempt.process().equals(exchange.process())
+                ? !running.contains(attempt.token())
+                // another member than the home may not know the latest ones
+                : exchange.request() != null && !exchange.request().processes().contains(attempt.process());
+    }
+
+    /** Commits the result of an attempt, unless it is not the present one of the worker. */
+    private void end(Result result, long now, boolean isToBeSaved) {
+        int slot = workers.find(result.name());
+        WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entries[slot];
+        Attempt attempt = entry == null ? null : entry.attempt();
+        if (entry == null || attempt == null || attempt.token() != result.token()) {
+            return;
+        }
+        if (result.outcome() == Outcome.OUT_OF_MEMORY) {
+            lose(slot, entry, attempt, now);
+            return;
+        }
+        if (result.outcome() == Outcome.FINISHED) {
+            end(slot, Tombstone.Cause.TERMINATED, Math.max(now, workers.enlistedAt[slot]));
+            return;
+        }
+        byte[] state = result.state();
+        long version = nextVersion(entry, now);
+        WorkerEntry ended = state == null
+                ? entry.failed(result.failure(), attempt, result.tookMillis(), now, version)
+                : entry.committed(state, result.next(), attempt, result.tookMillis(), version);
+        workers.turns[slot] += state == null ? 0 : 1;
+        long due = result.next().at();
+        long next = workers.nextTurnAt[slot] == attempt.dueAt() ? due : Math.min(now, due);
+        change(slot, ended, next, isToBeSaved || entry.paused() || period(slot, attempt.dueAt()) != period(slot, next));
+    }
+
+    /** Counts the periods of {@link #MERGED_TURNS_MILLIS}. Each worker has its own, which spreads the writes evenly. */
+    private long period(int slot, long time) {
+        long phase = workers.enlistedAt[slot] + workers.name[slot].hashCode() * 0x9E3779B97F4A7C15L;
+        return Math.floorDiv(time - Math.floorMod(phase, MERGED_TURNS_MILLIS), MERGED_TURNS_MILLIS);
+    }
+}

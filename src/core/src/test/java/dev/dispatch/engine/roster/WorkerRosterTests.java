@@ -1,0 +1,388 @@
+package dev.dispatch.engine.roster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerRoster.Answer;
+import dev.dispatch.engine.roster.WorkerRoster.Exchange;
+import dev.dispatch.engine.roster.WorkerRoster.Result;
+import dev.dispatch.engine.roster.WorkerRoster.Results;
+import dev.dispatch.engine.roster.WorkerRoster.Steering;
+import dev.dispatch.engine.roster.WorkerRoster.Update;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What must hold when answers are lost, processes end and rosters move while turns run. */
+class WorkerRosterTests {
+    private static final UUID GOTHAM = new UUID(0, 1);
+    private static final UUID METROPOLIS = new UUID(0, 2);
+
+    private WorkerRoster roster = new WorkerRoster();
+    private Set<UUID> processes = Set.of(GOTHAM, METROPOLIS);
+    private boolean isOutnumbered;
+    private boolean takesSuspect = true;
+    private boolean awaitsStore;
+    private long now = 1_000;
+    private long nextToken = 1;
+
+    private static byte[] state(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Deadline due(long at) {
+        return Deadline.planned(at, 1);
+    }
+
+    private void enlist(String... names) {
+        List<Result> workers = Arrays.stream(names)
+                .map(name -> Result.ofNew(name, state("new"), due(now)))
+                .toList();
+        assertThat(roster.enlist(UUID.randomUUID(), Results.of(workers), now)).isEqualTo(names.length);
+    }
+
+    private Answer exchange(UUID process, int limit, List<Result> results, long... running) {
+        Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
+        Answer answer = roster.exchange(new Exchange(
+                here,
+                process,
+                limit > 0 ? new WorkerRoster.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore) : null,
+                nextToken,
+                Results.of(results),
+                running));
+        nextToken += limit + 1;
+        return answer;
+    }
+
+    /** The token of the only turn that a process gets. */
+    private long begin(UUID process) {
+        List<WorkerSnapshot> due = exchange(process, 10, List.of()).due();
+        assertThat(due).hasSize(1);
+        return token(due.get(0));
+    }
+
+    private static long token(WorkerSnapshot worker) {
+        return Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token();
+    }
+
+    private static Result success(String name, long token, String state, long next) {
+        return new Result(name, token, state(state), due(next), "", WorkerRoster.Outcome.COMPLETED, 7);
+    }
+
+    private WorkerEntry task(String name) {
+        return (WorkerEntry) Objects.requireNonNull(roster.find(name)).state();
+    }
+
+    private String stateOf(String name) {
+        return new String(task(name).state(), StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void oneAttemptRunsAtATimeAndOnlyItsResultCounts() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        assertThat(exchange(GOTHAM, 10, List.of(), token).due()).isEmpty();
+
+        exchange(GOTHAM, 10, List.of(success("Ada", token + 7, "forged", Roster.NEVER)), token);
+        assertThat(stateOf("Ada")).isEqualTo("new");
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)));
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "again", Roster.NEVER)));
+        assertThat(stateOf("Ada")).isEqualTo("done");
+        assertThat(roster.find("Ada")).returns(1, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void turnIsHandedOutAgainIfItsAnswerWasLost() {
+        enlist("Ada");
+        long lost = begin(GOTHAM);
+        long token = begin(GOTHAM);
+        assertThat(token).isNotEqualTo(lost);
+        assertThat(task("Ada").losses()).isZero();
+    }
+
+    @Test
+    void newHomeWaitsForTheProcessThatRunsATurn() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        assertThat(exchange(METROPOLIS, 10, List.of()).due()).isEmpty();
+        assertThat(exchange(GOTHAM, 0, List.of(success("Ada", token, "done", now)))
+                        .due())
+                .isEmpty();
+        assertThat(stateOf("Ada")).isEqualTo("done");
+        begin(METROPOLIS);
+    }
+
+    @Test
+    void turnOfALostProcessIsTakenByAnotherAndItsLateResultRefused() {
+        enlist("Ada");
+        long frozen = begin(GOTHAM);
+        processes = Set.of(METROPOLIS);
+        long token = begin(METROPOLIS);
+
+        processes = Set.of(GOTHAM, METROPOLIS);
+        Answer answer = exchange(GOTHAM, 0, List.of(), frozen);
+        assertThat(answer.revoked()).containsExactly(frozen);
+        exchange(GOTHAM, 0, List.of(success("Ada", frozen, "stale", now)));
+        exchange(METROPOLIS, 10, List.of(success("Ada", token, "done", Roster.NEVER)));
+        assertThat(stateOf("Ada")).isEqualTo("done");
+    }
+
+    @Test
+    void workerThatEndsThreeProcessesIsPaused() {
+        enlist("Killer");
+        for (int losses = 1; losses <= 3; losses++) {
+            UUID process = new UUID(1, losses);
+            processes = Set.of(process);
+            List<WorkerSnapshot> due = exchange(process, 10, List.of()).due();
+            if (due.isEmpty()) {
+                assertThat(losses).as("the third attempt comes later").isEqualTo(3);
+                now += 10_000;
+                due = exchange(process, 10, List.of()).due();
+            }
+            assertThat(WorkerEntry.of(due.get(0)).losses()).isEqualTo(losses - 1);
+        }
+        processes = Set.of(GOTHAM);
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        now += 1_000_000;
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        assertThat(task("Killer").paused()).isTrue();
+        assertThat(Objects.requireNonNull(task("Killer").failure()).message())
+                .isEqualTo("Paused, as an instance ended or ran out of memory during this turn, 3 times in a row");
+
+        roster.steer(UUID.randomUUID(), WorkerSelection.matching(""), Steering.RESUME, now);
+        begin(GOTHAM);
+    }
+
+    @Test
+    void namesakeWaitsForTheTurnOfATerminatedWorker() {
+        enlist("Ada");
+        long old = begin(GOTHAM);
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+        enlist("Ada");
+        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+
+        Answer answer = exchange(GOTHAM, 10, List.of(), old);
+        assertThat(answer.due()).isEmpty();
+        assertThat(answer.revoked()).containsExactly(old);
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", old, "of the old one", now)))
+                        .due())
+                .hasSize(1);
+        assertThat(stateOf("Ada")).isEqualTo("new");
+    }
+
+    @Test
+    void updateComesBeforeTheNextTurn() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        UUID command = UUID.randomUUID();
+        WorkerRoster tasks = roster;
+        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").revision(), state("updated"), false, due(now), now))
+                .isEqualTo(Update.BUSY);
+        long before = task("Ada").revision();
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
+                        .due())
+                .as("the update has a second")
+                .isEmpty();
+        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
+                .isEqualTo(Update.OUTDATED);
+        long version = task("Ada").revision();
+        for (int repeated = 0; repeated < 2; repeated++) {
+            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
+                    .isEqualTo(Update.MADE);
+        }
+        assertThat(stateOf("Ada")).isEqualTo("updated");
+        begin(GOTHAM);
+    }
+
+    @Test
+    void updateOfAnotherStateWithTheSameVersionIsOutdated() {
+        enlist("Ada");
+        long ofOtherSide = new WorkerEntry(state("other"), due(now), task("Ada").version()).revision();
+        assertThat(roster.update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
+                .isEqualTo(Update.OUTDATED);
+    }
+
+    @Test
+    void turnThatIsWantedDuringAnotherFollowsAtOnce() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        roster.steer(UUID.randomUUID(), WorkerSelection.matching("ada"), Steering.RUN, now);
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)))
+                        .due())
+                .hasSize(1);
+    }
+
+    @Test
+    void oldestDeadlinesComeFirst() {
+        enlist("Late");
+        now += 10;
+        enlist("Later");
+        now -= 20;
+        enlist("Latest"); // by a clock that is behind
+        now += 100;
+        assertThat(exchange(GOTHAM, 2, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Latest", "Late");
+    }
+
+    @Test
+    void mergeKeepsTheLaterStateAndUsesNoNumberAgain() {
+        enlist("Ada", "Bob");
+        WorkerRoster other = WorkerRoster.of(roster.snapshot(), roster.extras());
+        WorkerRoster first = roster;
+        for (WorkerRoster side : List.of(first, other)) {
+            roster = side;
+            now += 1;
+            exchange(
+                    GOTHAM,
+                    0,
+                    exchange(GOTHAM, 10, List.of()).due().stream()
+                            .filter(due -> side == other || due.name().equals("Bob"))
+                            .map(due -> success(due.name(), token(due), "at " + now, Roster.NEVER))
+                            .toList());
+        }
+        for (WorkerRoster merged : List.of(Roster.merge(first, other), Roster.merge(other, first))) {
+            roster = Roster.merge(merged, other);
+            assertThat(stateOf("Ada")).isEqualTo("at 1002");
+            assertThat(stateOf("Bob")).isEqualTo("at 1002");
+            assertThat(Objects.requireNonNull(roster.find("Bob")).turns()).isEqualTo(1);
+        }
+    }
+
+    private void update(String name, String state) {
+        assertThat(roster.update(
+                        UUID.randomUUID(), name, 1_000, task(name).revision(), state(state), false, due(now), now))
+                .isEqualTo(Update.MADE);
+    }
+
+    /** Takes the only due turn, and makes the next one due after a pause. */
+    private void takeTurn(String name, long pauseMillis) {
+        long token = begin(GOTHAM);
+        exchange(GOTHAM, 10, List.of(success(name, token, "at " + now, now + pauseMillis)));
+    }
+
+    private WorkerRoster copy() {
+        return WorkerRoster.of(roster.snapshot(), roster.extras());
+    }
+
+    /** Returns how many changes were listed for the store. */
+    private long save() {
+        long listed = roster.unsaved(0).waiting();
+        assertThat(roster.markSaved(GOTHAM, roster.position(), true)).isTrue();
+        return listed;
+    }
+
+    @Test
+    void smallerSideLosesAMergeOnlyIfTheLargerOneChangedTheWorker() {
+        enlist("Ada", "Bob");
+        WorkerRoster smaller = copy();
+        now += 5_000;
+        update("Ada", "larger");
+        WorkerRoster larger = roster;
+
+        roster = smaller;
+        isOutnumbered = true;
+        exchange(GOTHAM, 10, List.of());
+        exchange(GOTHAM, 0, List.of()); // returns both turns
+        for (int change = 0; change < 3; change++) {
+            now += 5_000;
+            update("Ada", "smaller");
+            update("Bob", "smaller");
+        }
+
+        for (WorkerRoster merged : List.of(Roster.merge(larger, smaller), Roster.merge(smaller, larger))) {
+            roster = merged;
+            assertThat(stateOf("Ada")).isEqualTo("larger");
+            assertThat(stateOf("Bob")).isEqualTo("smaller");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void attemptThatAMergeBringsBackDoesNotBlockItsName(boolean isOfANamesake) {
+        enlist("Ada");
+        WorkerRoster larger = copy();
+        begin(METROPOLIS); // which has told the larger side of its end before the merge
+        if (isOfANamesake) {
+            roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+            enlist("Ada");
+        }
+        roster = Roster.merge(larger, roster);
+        roster = copy();
+
+        assertThat(roster.nextDueAt()).isEqualTo(now);
+        begin(GOTHAM);
+        assertThat(task("Ada").losses()).isZero();
+        assertThat(exchange(METROPOLIS, 10, List.of()).due())
+                .as("the next home waits again")
+                .isEmpty();
+    }
+
+    @Test
+    void oneSuspectRunsAtATimeWhileOthersGoOn() {
+        enlist("Ada", "Bob");
+        for (UUID process : List.of(new UUID(1, 1), new UUID(1, 2), GOTHAM)) {
+            processes = Set.of(process);
+            exchange(process, 10, List.of());
+        }
+        now += 10_000;
+        enlist("Cid");
+
+        takesSuspect = false;
+        Answer answer = exchange(GOTHAM, 10, List.of());
+        assertThat(answer.due()).extracting(WorkerSnapshot::name).containsExactly("Cid");
+        assertThat(answer.hasSuspect()).isTrue();
+
+        takesSuspect = true;
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Ada", "Cid");
+    }
+
+    @Test
+    void turnThatAwaitsTheStoreBeginsWhenItsStateIsSaved() {
+        roster = WorkerRoster.stored(1);
+        awaitsStore = true;
+        enlist("Ada");
+        for (int turn = 0; turn < 3; turn++) {
+            assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+            assertThat(save()).isEqualTo(1);
+            takeTurn("Ada", 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30000, 90", "1000, 3"})
+    void storeGetsEachOfNinetyRareTurnsAndOneFrequentTurnInThirtySeconds(long intervalMillis, long listed) {
+        roster = WorkerRoster.stored(1);
+        enlist("Ada");
+        for (int turn = 0; turn < 90; turn++) {
+            takeTurn("Ada", intervalMillis);
+            now += intervalMillis;
+        }
+        assertThat(save()).as("with the enlistment").isEqualTo(1 + listed);
+    }
+
+    @Test
+    void lastFailureStaysAfterASuccess() {
+        enlist("Ada");
+        exchange(
+                GOTHAM,
+                0,
+                List.of(new Result(
+                        "Ada", begin(GOTHAM), null, due(now), "Out of order", WorkerRoster.Outcome.FAILED, 7)));
+        assertThat(task("Ada").isFailing()).isTrue();
+        now += 500;
+        takeTurn("Ada", 1_000);
+        assertThat(task("Ada").isFailing()).isFalse();
+        assertThat(task("Ada").failure()).isEqualTo(new WorkerEntry.Failure(0, 1_000, 1_000, 1_000, "Out of order"));
+    }
+}
