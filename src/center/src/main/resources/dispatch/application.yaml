@@ -1,9 +1,11 @@
-# Fixed settings. DispatchProperties has the settings for users.
+# Fixed settings. DispatchProperties and CenterProperties have the settings for users.
 dispatch:
   city: ${CITY_NAME:}
   port: ${PORT:}
   store:
     type: ${dispatch.store:}
+    # Without any setting of CenterProperties.Store, Spring would try to make one of the value of DISPATCH_STORE
+    accept-rules: false
     url: ${spring.datasource.url:}
     username: ${spring.datasource.username:}
     password: ${spring.datasource.password:}

@@ -1,12 +1,15 @@
 package dev.dispatch;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.be;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.GeneralCodingRules.NO_CLASSES_SHOULD_USE_FIELD_INJECTION;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -17,74 +20,83 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import dev.dispatch.worker.TestWorkers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The map that the root package draws. */
+/** The order of the packages, and which libraries each may use. */
 @AnalyzeClasses(
         packages = "dev.dispatch",
         importOptions = {DoNotIncludeTests.class, ArchitectureTest.Written.class})
 class ArchitectureTest {
     private static final long MOST_TYPES = 26;
 
-    /** Loaded only in applications with Spring MVC. */
-    private static final String WORKERS_WEB = ".*\\.Workers(Controller|WebConfiguration)";
-
-    /** Not by Spring, which lists the beans in classes of its own when the jar is built. */
+    /** Not by Spring, which lists the beans in classes of its own when the jar is built, and not for tests. */
     static class Written implements ImportOption {
         @Override
         public boolean includes(Location location) {
-            return !location.contains("__");
+            return !location.contains("__") && !location.contains("/testing/");
         }
     }
 
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
-            "roster",
-            "schedule",
-            "settings",
-            "cluster.member",
-            "cluster",
-            "registry.protocol",
+            "engine.roster",
+            "engine.schedule",
             "registry",
-            "store",
-            "state",
             "worker",
-            "patrol",
-            "superhero",
-            "feed",
-            "history",
-            "web",
-            "web.security",
-            "web.api",
-            "web.console",
-            "live",
-            "operations");
+            "engine.settings",
+            "engine.cluster.member",
+            "engine.cluster",
+            "engine.registry.protocol",
+            "engine.registry",
+            "engine.store",
+            "engine.state",
+            "engine.turn",
+            "engine.console",
+            "engine.boot",
+            "center.settings",
+            "center.replay",
+            "center.cluster",
+            "center.registry",
+            "center.store",
+            "center.patrol",
+            "center.superhero",
+            "center.feed",
+            "center.history",
+            "center.web",
+            "center.web.security",
+            "center.web.api",
+            "center.web.console",
+            "center.live",
+            "center.operations");
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
-            "patrol", Set.of("operations"),
-            "feed", Set.of("web", "web.security", "web.api", "web.console", "live", "operations"),
-            "history", Set.of("web.console", "live", "operations"),
-            "registry.protocol", Set.of("registry", "worker", "patrol", "web.console"),
-            "state", Set.of("worker"),
-            "worker", Set.of(),
-            "web.api", Set.of(),
-            "live", Set.of("operations"));
+            "engine.state", Set.of("engine.turn", "engine.boot"),
+            "engine.turn", Set.of("engine.console", "engine.boot"),
+            "engine.console", Set.of("engine.boot"),
+            "engine.boot", Set.of(),
+            "center.patrol", Set.of("center.operations"),
+            "center.history", Set.of("center.web.console", "center.live", "center.operations"),
+            "center.web.api", Set.of(),
+            "center.live", Set.of("center.operations"));
 
     @ArchTest
     static void dependenciesPointOneWay(JavaClasses classes) {
         LayeredArchitecture packages = layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
-                .withOptionalLayers(true)
-                .ensureAllClassesAreContainedInArchitecture()
-                .layer("root")
-                .definedBy("dev.dispatch")
-                .whereLayer("root")
-                .mayNotAccessAnyLayer();
+                .ensureAllClassesAreContainedInArchitectureIgnoring(
+                        "dev.dispatch.center", "dev.dispatch.registry.protocol")
+                // Users find it beside the types that they test
+                .ignoreDependency(equivalentTo(TestWorkers.class), alwaysTrue());
         for (String name : BOTTOM_UP) {
             packages = packages.layer(name).definedBy("dev.dispatch." + name);
         }
@@ -100,6 +112,26 @@ class ArchitectureTest {
     }
 
     @ArchTest
+    static void coreKnowsNoHero(JavaClasses unused) throws IOException {
+        Pattern words = Pattern.compile("(?i)hero|patrol|CITY_NAME");
+        try (Stream<Path> files = Files.walk(Path.of("src/core/src/main/java"))) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .filter(file ->
+                                    words.matcher(contentOf(file.toFile())).find()))
+                    .isEmpty();
+        }
+    }
+
+    @ArchTest
+    static final ArchRule workerHoldsOnlyWhatUsersTouch = classes()
+            .that()
+            .resideInAPackage("dev.dispatch.worker")
+            .and()
+            .doNotHaveSimpleName("package-info")
+            .should()
+            .bePublic();
+
+    @ArchTest
     static void packagesAreSmall(JavaClasses classes) {
         Map<String, Long> types = classes.stream()
                 .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
@@ -110,60 +142,15 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule rostersArePlainJava = classes()
             .that()
-            .resideInAPackage("dev.dispatch.roster")
+            .resideInAnyPackage("dev.dispatch.engine.roster", "dev.dispatch.center.replay")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.jspecify..", "dev.dispatch.roster");
-
-    /** An application gets no other libraries with Dispatch. */
-    @ArchTest
-    static final ArchRule theEngineNeedsNoOptionalLibraries = classes()
-            .that()
-            .resideOutsideOfPackages(
-                    "dev.dispatch",
-                    "dev.dispatch.center.feed",
-                    "dev.dispatch.web..",
-                    "dev.dispatch.live",
-                    "dev.dispatch.operations")
-            .and()
-            .haveNameNotMatching(WORKERS_WEB)
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "java..",
-                    "javax..",
-                    "com.sun.management",
-                    "dev.dispatch..",
-                    "com.hazelcast..",
-                    "com.zaxxer.hikari..",
-                    "io.micrometer.core..",
-                    "org.flywaydb..",
-                    "org.jspecify..",
-                    "org.postgresql..",
-                    "org.slf4j..",
-                    "org.springframework.beans..",
-                    "org.springframework.boot",
-                    "org.springframework.boot.autoconfigure",
-                    "org.springframework.boot.autoconfigure.condition",
-                    "org.springframework.boot.availability",
-                    "org.springframework.boot.context..",
-                    "org.springframework.boot.convert",
-                    "org.springframework.boot.diagnostics",
-                    "org.springframework.boot.logging",
-                    "org.springframework.context..",
-                    "org.springframework.core..",
-                    "org.springframework.jdbc..",
-                    "org.springframework.scheduling..",
-                    "org.springframework.stereotype",
-                    "org.springframework.util..",
-                    "org.sqlite..",
-                    "tools.jackson..",
-                    "com.fasterxml.jackson.annotation");
+            .resideInAnyPackage("java..", "org.jspecify..", "dev.dispatch.engine.roster", "dev.dispatch.center.replay");
 
     @ArchTest
     static final ArchRule theDatabaseStaysInTheStore = noClasses()
             .that()
-            .resideOutsideOfPackage("dev.dispatch.engine.store")
+            .resideOutsideOfPackage("dev.dispatch.*.store")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -179,10 +166,11 @@ class ArchitectureTest {
     static final ArchRule hazelcastStaysInTheEngine = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    "dev.dispatch.engine.cluster..",
-                    "dev.dispatch.registry..",
-                    "dev.dispatch.worker",
-                    "dev.dispatch.engine.store",
+                    "dev.dispatch.*.cluster..",
+                    "dev.dispatch..registry..",
+                    "dev.dispatch.*.store",
+                    "dev.dispatch.engine.turn",
+                    "dev.dispatch.engine.boot",
                     "dev.dispatch.center.patrol",
                     "dev.dispatch.center.feed",
                     "dev.dispatch.center.history")
@@ -193,9 +181,12 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theWebStaysAtTheEdge = noClasses()
             .that()
-            .resideOutsideOfPackages("dev.dispatch.web..", "dev.dispatch.live", "dev.dispatch.operations")
-            .and()
-            .haveNameNotMatching(WORKERS_WEB)
+            .resideOutsideOfPackages(
+                    "dev.dispatch.engine.console",
+                    "dev.dispatch.engine.boot",
+                    "dev.dispatch.center.web..",
+                    "dev.dispatch.center.live",
+                    "dev.dispatch.center.operations")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -1,8 +1,6 @@
 package dev.dispatch.center;
 
 import ch.qos.logback.classic.LoggerContext;
-import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.engine.settings.DispatchProperties;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,13 +9,11 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationListener;
 
 /** Starts one dispatch center. */
 @SpringBootApplication(
         scanBasePackages = {"dev.dispatch.center", "dev.dispatch.engine.cluster", "dev.dispatch.engine.store"})
-@EnableConfigurationProperties({DispatchProperties.class, CenterProperties.class})
 public class DispatchApplication {
     private static final String PARALLELISM = "java.util.concurrent.ForkJoinPool.common.parallelism";
     // In the root of the jar, our settings would be those of each application that depends on it

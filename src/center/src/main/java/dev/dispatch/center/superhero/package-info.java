@@ -1,4 +1,4 @@
-/** Superheroes, the first kind of workers: their state, the rules of their turns, and their names. */
+/** Superheroes: their state, the rules by which they fight and rest, and their names. */
 @NullMarked
 package dev.dispatch.center.superhero;
 

@@ -2,10 +2,11 @@ package dev.dispatch.center.web;
 
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.roster.WorkerOrder;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,9 +14,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.StringJoiner;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.springframework.util.Assert;
 import org.springframework.web.util.UriComponentsBuilder;
 import org.springframework.web.util.UriUtils;
 
@@ -29,21 +27,17 @@ import org.springframework.web.util.UriUtils;
  */
 public record HeroView(
         String search, WorkerOrder order, boolean descending, int page, int size, Set<FeedEvent.Type> events) {
-    public static final int MAX_SEARCH = 64;
-    private static final int MAX_SIZE = 500;
-    private static final List<Integer> SIZES = List.of(10, 25, 50, 100, 250, MAX_SIZE);
-    private static final Pattern SORT = Pattern.compile("(?<field>[^,]*)(,(?<direction>asc|desc))?");
-    static final HeroView DEFAULT = new HeroView("", WorkerOrder.NAME, false, 0, 50, Set.of());
+    private static final List<Integer> SIZES = List.of(10, 25, 50, 100, 250, PageRequest.MAX_SIZE);
+
+    static final HeroView DEFAULT = new HeroView(PageRequest.DEFAULT, Set.of());
 
     /** @throws IllegalArgumentException if a value is out of range; the message says which and what is allowed */
     public HeroView {
-        search = WorkerName.withSpaces(search);
-        Assert.isTrue(
-                search.codePointCount(0, search.length()) <= MAX_SEARCH,
-                "search must have at most " + MAX_SEARCH + " characters");
-        Assert.isTrue(size >= 1 && size <= MAX_SIZE, "size must be 1 to " + MAX_SIZE + ", not " + size);
-        int lastPage = Integer.MAX_VALUE / size - 1;
-        Assert.isTrue(page >= 0 && page <= lastPage, "page must be 0 to " + lastPage + ", not " + page);
+        search = new PageRequest(search, order, descending, page, size).search();
+    }
+
+    private HeroView(PageRequest request, Set<FeedEvent.Type> events) {
+        this(request.search(), request.order(), request.descending(), request.page(), request.size(), events);
     }
 
     /**
@@ -53,16 +47,12 @@ public record HeroView(
      * @throws IllegalArgumentException if a parameter is malformed or out of range; the message says which and what is allowed
      */
     public static HeroView of(Map<String, String> parameters) {
-        Matcher sort = SORT.matcher(parameters.getOrDefault("sort", DEFAULT.sort()));
-        Assert.isTrue(sort.matches(), "sort must be a field, optionally with asc or desc, such as name,asc");
+        Map<String, String> given = new HashMap<>(parameters);
+        if (parameters.containsKey("number")) {
+            given.put("page", String.valueOf(PageRequest.number(parameters, "number", 1) - 1));
+        }
         return new HeroView(
-                parameters.getOrDefault("search", ""),
-                order(sort.group("field")),
-                "desc".equals(sort.group("direction")),
-                parameters.containsKey("number")
-                        ? number(parameters, "number", 1) - 1
-                        : number(parameters, "page", DEFAULT.page),
-                number(parameters, "size", DEFAULT.size),
+                PageRequest.of(given, Superhero.TYPE.sortKeys(), "Superheroes"),
                 EventTypes.parse(parameters.getOrDefault("events", "")));
     }
 
@@ -127,21 +117,5 @@ public record HeroView(
     /** Sorts by a field, or reverses the order if this view has that field already. */
     public HeroView sortedBy(WorkerOrder order) {
         return new HeroView(search, order, order.equals(this.order) && !descending, 0, size, events);
-    }
-
-    private static WorkerOrder order(String field) {
-        List<String> fields = WorkerOrder.fields(Superhero.TYPE.sortKeys());
-        Assert.isTrue(
-                fields.contains(field), "Superheroes are sorted by one of " + fields + ", not by '" + field + "'");
-        return new WorkerOrder(field);
-    }
-
-    private static int number(Map<String, String> parameters, String name, int ifMissing) {
-        String value = parameters.get(name);
-        try {
-            return value == null ? ifMissing : Integer.parseInt(value);
-        } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(name + " must be a whole number, not '" + value + "'", e);
-        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.cluster.Member;
+import com.hazelcast.spring.context.SpringAware;
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.engine.cluster.Instance;
@@ -15,8 +16,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 
 @Tag("cluster")
 class CentersTests extends SharedClusterTest {
@@ -131,6 +134,26 @@ class CentersTests extends SharedClusterTest {
         cluster.clear();
         assertThat(cluster.centers().stream().map(CentersTests::reserve)).containsExactly(true, true, false);
         assertThat(reserve(cluster.centers().get(0))).as("again").isTrue();
+    }
+
+    @Test
+    void springAwareObjectGetsTheBeansOfItsCenter() {
+        var task = new SpringAwareTask();
+
+        var unused = gotham.hazelcast().getConfig().getManagedContext().initialize(task);
+
+        assertThat(task.center).isSameAs(centers().self());
+    }
+
+    @SpringAware
+    static class SpringAwareTask {
+        @Nullable
+        LocalCenter center;
+
+        @Autowired
+        void setCenter(LocalCenter center) {
+            this.center = center;
+        }
     }
 
     private Centers centers() {

@@ -17,17 +17,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.BeanCreationException;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.context.ConfigDataApplicationContextInitializer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.ComponentScan;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 
 class StartFailureReporterTests {
 
-    @EnableConfigurationProperties(DispatchProperties.class)
+    @ComponentScan(basePackageClasses = CenterProperties.class)
     static class Settings {}
 
     private final ApplicationContextRunner center =
@@ -140,9 +140,11 @@ class StartFailureReporterTests {
 
     @Test
     void emptyValuesCountAsUnset() {
-        assertThat(TestSettings.of(
-                        "dispatch.city=", "dispatch.port=", "dispatch.password=", "dispatch.published-ports="))
-                .extracting("city", "port", "password", "publishedPorts")
+        assertThat(TestSettings.of("dispatch.city=", "dispatch.password="))
+                .extracting("city", "password")
+                .containsOnlyNulls();
+        assertThat(TestSettings.of(CenterProperties.class, "dispatch.port=", "dispatch.published-ports="))
+                .extracting("port", "publishedPorts")
                 .containsOnlyNulls();
     }
 

@@ -76,7 +76,7 @@ class StoredAcknowledgmentTests {
 
         assertThatThrownBy(() -> client.execute(key, enlist))
                 .isInstanceOf(WorkersUnavailableException.class)
-                .hasMessageStartingWith("The heroes were loaded again from the store")
+                .hasMessageStartingWith("The workers were loaded again from the store")
                 .hasMessageEndingWith("the change may or may not have been made");
         awaitLoaded(rosters, key);
         cluster.beat();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,21 @@ class SharedSettingsTests extends SharedClusterTest {
                         + gotham.centers().all().get(0).url()
                         + "; all centers of a cluster must have the same. To change it, stop all centers first");
         assertThat(gotham.centers().all()).hasSize(3);
+    }
+
+    /** Earlier centers compare them by these names. */
+    @Test
+    void rulesOfHeroesAreAttributesOfTheMember() {
+        CenterProperties.Hero hero = gotham.bean(CenterProperties.class).hero();
+
+        assertThat(gotham.hazelcast().getCluster().getLocalMember().getAttributes())
+                .containsEntry("The protocol of this version", "3")
+                .containsEntry(
+                        "DISPATCH_HERO_TURN_INTERVAL", hero.turnInterval().toMillis() + "ms")
+                .containsEntry("DISPATCH_HERO_REST_PROBABILITY", "" + hero.restProbability())
+                .containsEntry("DISPATCH_HERO_WIN_PROBABILITY", "" + hero.winProbability())
+                .containsEntry("DISPATCH_HERO_MAX_WOUND", "" + hero.maxWound())
+                .containsEntry("DISPATCH_HERO_MAX_RECOVERY", "" + hero.maxRecovery());
     }
 
     /** For example centers that started apart while they could not resolve each other's names. */

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.console.WorkersController;
+import dev.dispatch.engine.console.ConsoleRoutes;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,7 +21,7 @@ import org.springframework.web.servlet.function.RouterFunction;
 class WorkersWebConfiguration {
     @Bean
     RouterFunction<?> dispatchWorkersRoutes(WorkerEngine engine) {
-        return new WorkersController(engine.kinds(), engine::centers, engine::alone).routes();
+        return new ConsoleRoutes(engine.kinds(), engine::centers, engine::alone).routes();
     }
 
     /** Not {@code @ConditionalOnProperty}, which takes {@code off}, {@code no} and {@code 0} for true. */

@@ -68,6 +68,13 @@ public final class InvalidSettingsException extends StartRefusedException {
                         : rule(failure.getTarget().getType().toClass()));
     }
 
+    /** Both refusals in one. */
+    public InvalidSettingsException and(InvalidSettingsException other) {
+        return new InvalidSettingsException(Stream.concat(violations.stream(), other.violations.stream())
+                .distinct()
+                .toList());
+    }
+
     private static String rule(Class<?> type) {
         if (type.isEnum()) {
             return Stream.of(type.getEnumConstants())

@@ -5,6 +5,7 @@ import dev.dispatch.engine.cluster.FreezeDetector;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
@@ -72,8 +73,9 @@ public final class KindRunner<S> {
         return rosters;
     }
 
-    public WorkerPage page(WorkerQuery query, int number, int size) {
-        return Objects.requireNonNull(started).pager().page(query, number, size);
+    public WorkerPage page(PageRequest request) {
+        WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null);
+        return Objects.requireNonNull(started).pager().page(query, request.page(), request.size());
     }
 
     /** Creates a client of the rosters of this kind, which the caller must close. */
@@ -169,7 +171,7 @@ public final class KindRunner<S> {
 
     /** Takes no more turns. Results are still delivered. */
     public void endTurns() {
-        loop().ifPresent(TurnLoop::drain);
+        loop().ifPresent(TurnLoop::endTurns);
     }
 
     public void interruptTurns() {
@@ -178,7 +180,7 @@ public final class KindRunner<S> {
 
     /** Whether, after {@link #endTurns}, all turns have ended, and their rosters know it. */
     public boolean haveTurnsEnded() {
-        return loop().map(TurnLoop::isDrained).orElse(true);
+        return loop().map(TurnLoop::haveTurnsEnded).orElse(true);
     }
 
     /** Whether this instance has no rosters, and has delivered the results of all its turns. */

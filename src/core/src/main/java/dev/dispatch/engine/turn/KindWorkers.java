@@ -141,8 +141,8 @@ public class KindWorkers<S> implements Workers<S> {
         try {
             rosters.reserve(bytes);
         } catch (InsufficientMemoryException e) {
-            long free =
-                    names.size() - rosters.count(WorkerSelection.named(names)).workers();
+            long free = (long) names.size()
+                    - rosters.count(WorkerSelection.named(names)).workers();
             rosters.reserve(bytes / names.size() * free);
         }
     }

@@ -126,10 +126,10 @@ final class RosterLink {
     }
 
     /** While this instance stops, it keeps a failure to itself: another instance then repeats the turn at once. */
-    void end(RunningTurn<?> turn, boolean isDraining, long now) {
+    void end(RunningTurn<?> turn, boolean isEnding, long now) {
         running.remove(turn.token());
         WorkerRoster.Result result = turn.result();
-        if (isDraining && result.isFailure()) {
+        if (isEnding && result.isFailure()) {
             isUnsettled = true;
             return;
         }

@@ -65,7 +65,7 @@ final class TurnLoop<S> {
     private boolean isOutnumbered;
     private boolean wasSuspended;
     private boolean takesTurns;
-    private boolean isDraining;
+    private boolean isEnding;
     private int largestRoster;
     private long nextToken;
     private long sweptAt;
@@ -80,7 +80,7 @@ final class TurnLoop<S> {
     private volatile boolean isBusy;
 
     private volatile boolean isIdle;
-    private volatile boolean isDrained;
+    private volatile boolean haveTurnsEnded;
     private volatile boolean isStopped;
 
     /** {@code isSuspended} says whether the others may have removed this instance, after a freeze. */
@@ -115,16 +115,16 @@ final class TurnLoop<S> {
     }
 
     /** Takes no more turns, and returns those that have not begun. Results are still delivered. */
-    void drain() {
+    void endTurns() {
         tell(() -> {
-            isDraining = true;
+            isEnding = true;
             rosters.values().forEach(RosterLink::cancelWaiting);
         });
     }
 
-    /** Whether, after {@link #drain}, all turns have ended, and their rosters know it. */
-    boolean isDrained() {
-        return isDrained;
+    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters know it. */
+    boolean haveTurnsEnded() {
+        return haveTurnsEnded;
     }
 
     /** Whether this instance has no rosters, and has delivered the results of all its turns. */
@@ -179,7 +179,7 @@ final class TurnLoop<S> {
         long now = clock.millis();
         for (RunningTurn<?> turn = threads.takeEnded(now); turn != null; turn = threads.takeEnded(now)) {
             turn.abandon(); // counts only if the next line fails
-            Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isDraining, now);
+            Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isEnding, now);
             metrics.count(turn, now);
         }
         long pause = threads.grow(now) ? STEP_MILLIS : SWEEP_MILLIS;
@@ -204,7 +204,7 @@ final class TurnLoop<S> {
         }
         isBusy = pause <= RETRY_MILLIS && ordered.stream().noneMatch(roster -> roster.isDue(now));
         isIdle = rosters.isEmpty();
-        isDrained = isDraining && ordered.stream().allMatch(RosterLink::isSettled);
+        haveTurnsEnded = isEnding && ordered.stream().allMatch(RosterLink::isSettled);
         return Math.max(1, Math.min(pause, sweptAt + SWEEP_MILLIS - now));
     }
 
@@ -245,7 +245,7 @@ final class TurnLoop<S> {
     /** How many more turns this instance can take: one for each thread, and as many as begin soon after them. */
     private int capacity() {
         int present = rosters.values().stream().mapToInt(RosterLink::turns).sum();
-        return !takesTurns || isDraining || wasSuspended
+        return !takesTurns || isEnding || wasSuspended
                 ? 0
                 : Math.max(0, kind.settings().limit() + threads.queueLength() - present);
     }
@@ -266,7 +266,7 @@ final class TurnLoop<S> {
     /** What may keep due turns from beginning; null if nothing is known, or if that is intended. */
     private @Nullable String obstacle() {
         String prefix = "dispatch.workers." + kind.name();
-        if (!takesTurns || isDraining) {
+        if (!takesTurns || isEnding) {
             return null;
         }
         if (!instances.areEnough()) {
@@ -339,7 +339,7 @@ final class TurnLoop<S> {
                     }
                     if (failure == null) {
                         List<RunningTurn<S>> turns = answer.due().stream()
-                                .filter(worker -> !isDraining)
+                                .filter(worker -> !isEnding)
                                 .map(worker -> new RunningTurn<>(kind, roster.key, worker, clock))
                                 .toList();
                         roster.accept(answer, turns);

@@ -15,13 +15,13 @@ class AloneCheckTests {
         127.0.0.1 | tcp       | 127.0.0.1                     |
         127.0.0.1 | tcp       | 127.0.0.1:5801                |
         0.0.0.0   | tcp       | localhost                     |
-        0.0.0.0   | tcp       | 127.0.0.1                     | without DISPATCH_CLUSTER_MEMBERS. Set that
-        0.0.0.0   | multicast | 127.0.0.1                     | without DISPATCH_CLUSTER_MEMBERS. Set that
-        127.0.0.1 | tcp       | 127.0.0.1:5701,127.0.0.1:5702 | they run with DISPATCH_CLUSTER_NAME=dispatch
+        0.0.0.0   | tcp       | 127.0.0.1                     | without dispatch.cluster.members. Set that
+        0.0.0.0   | multicast | 127.0.0.1                     | without dispatch.cluster.members. Set that
+        127.0.0.1 | tcp       | 127.0.0.1:5701,127.0.0.1:5702 | they run with dispatch.cluster.name=dispatch
         0.0.0.0   | tcp       | 198.51.100.7                  | =198.51.100.7. Check that
         ::        | tcp       | [2001:db8::7]:5701            | reaches their TCP port 5701
-        127.0.0.1 | tcp       | 198.51.100.7                  | Set DISPATCH_BIND_ADDRESS
-        0.0.0.0   | multicast | 198.51.100.7                  | set DISPATCH_CLUSTER_DISCOVERY=tcp
+        127.0.0.1 | tcp       | 198.51.100.7                  | Set dispatch.bind-address
+        0.0.0.0   | multicast | 198.51.100.7                  | set dispatch.cluster.discovery=tcp
         """)
     void adviceNamesWhatToSet(String bind, String discovery, String members, @Nullable String expected)
             throws UnknownHostException {

@@ -23,7 +23,7 @@ class StoreLocationTests {
         DispatchProperties sqlite = TestSettings.of(BEYOND_LOOPBACK, "dispatch.store.type=sqlite");
         assertThatThrownBy(() -> StoreLocation.of(sqlite))
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("DISPATCH_STORE_URL");
+                .hasMessageContaining("dispatch.store.url");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.Sweep;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
@@ -10,8 +11,10 @@ import dev.dispatch.engine.registry.protocol.WorkerCommand.ExchangeTurns;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.HandOut;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
+import dev.dispatch.testing.TestSettings;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Instant;
 import java.util.HashMap;
@@ -23,10 +26,11 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import org.springframework.beans.BeanUtils;
 
 /** A process with a real {@link TurnLoop}. It stops as {@link KindRunner} does. */
 final class SimulatedInstance {
+    private static final DispatchProperties DEFAULTS = TestSettings.of();
+
     private static final long DRAIN_MILLIS = 10_000;
     private static final long INTERRUPTION_MILLIS = 2_000;
 
@@ -96,9 +100,8 @@ final class SimulatedInstance {
                         "own", none -> own(),
                         "sweep", none -> sweep(),
                         "exchange", call -> exchange((Integer) call[0], (WorkerRoster.Exchange) call[1])));
-        var constructor = RosterClient.class.getConstructors()[0]; // the type of its merges is not public
-        Object merges = Stubs.of(constructor.getParameterTypes()[2], Map.of("inProgress", none -> unmerged > 0));
-        return (RosterClient) BeanUtils.instantiateClass(constructor, rosters, centers, merges, null, null, null);
+        RosterMerges merges = Stubs.of(RosterMerges.class, Map.of("inProgress", none -> unmerged > 0));
+        return new RosterClient(rosters, centers, merges, DEFAULTS);
     }
 
     /** The keys of the rosters that live here. */
@@ -174,13 +177,13 @@ final class SimulatedInstance {
     void leave() {
         isLeaving = true;
         world.log("%s drains", this);
-        loop.drain();
+        loop.endTurns();
         if (!awaitDrained(DRAIN_MILLIS)) {
             loop.interruptTurns();
             awaitDrained(INTERRUPTION_MILLIS);
         }
         isStopped = true;
-        hasDrained = isAlive && loop.isDrained();
+        hasDrained = isAlive && loop.haveTurnsEnded();
         world.invariants.stopped(this);
         world.store.flush(this);
         time.sleep(world.random.nextInt(300));
@@ -190,8 +193,8 @@ final class SimulatedInstance {
     private boolean awaitDrained(long millis) {
         stepIn(0);
         long end = time.now() + millis;
-        time.sleepUntil(() -> isAwake() && (loop.isDrained() || time.now() >= end || !isAlive));
-        return loop.isDrained();
+        time.sleepUntil(() -> isAwake() && (loop.haveTurnsEnded() || time.now() >= end || !isAlive));
+        return loop.haveTurnsEnded();
     }
 
     @Override

@@ -12,6 +12,7 @@ import dev.dispatch.center.web.HeroPath;
 import dev.dispatch.center.web.HeroView;
 import dev.dispatch.center.web.RequestAuditor;
 import dev.dispatch.engine.registry.LocatedWorker;
+import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSelection;
@@ -105,7 +106,7 @@ record HeroesApiController(HeroEnlistment heroes, HeroRegistry registry, Request
             in = QUERY,
             name = "search",
             description = "Part of the name, case-insensitive",
-            schema = @Schema(type = "string", maxLength = HeroView.MAX_SEARCH))
+            schema = @Schema(type = "string", maxLength = WorkerName.MAX_LENGTH))
     @Parameter(
             in = QUERY,
             name = "sort",
@@ -155,7 +156,7 @@ record HeroesApiController(HeroEnlistment heroes, HeroRegistry registry, Request
             name = "search",
             description = "Part of the name, case-insensitive",
             example = "Agent",
-            schema = @Schema(type = "string", minLength = 1, maxLength = HeroView.MAX_SEARCH, pattern = "\\S"))
+            schema = @Schema(type = "string", minLength = 1, maxLength = WorkerName.MAX_LENGTH, pattern = "\\S"))
     @Parameter(
             in = QUERY,
             name = "all",
@@ -165,8 +166,7 @@ record HeroesApiController(HeroEnlistment heroes, HeroRegistry registry, Request
     Terminated terminateAll(
             @Parameter(hidden = true) @RequestParam(defaultValue = "") String search,
             @Parameter(hidden = true) @RequestParam(defaultValue = "false") boolean all) {
-        String part =
-                BadRequest.ifInvalid(() -> HeroView.of(Map.of("search", search)).search());
+        String part = BadRequest.ifInvalid(() -> PageRequest.search(search));
         if (part.isEmpty() != all) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "Set either search=… or all=true");
         }

@@ -23,7 +23,8 @@ record BadInputTests(Visitor program) {
 
     @AfterEach
     void nothingIsLogged(CapturedOutput output) {
-        assertThat(output).doesNotContain("ERROR", "WARN", "\tat ");
+        // The simulated network of an earlier test can still log
+        assertThat(output.getAll().replaceAll(".*mocknetwork.*", "")).doesNotContain("ERROR", "WARN", "\tat ");
     }
 
     @ParameterizedTest

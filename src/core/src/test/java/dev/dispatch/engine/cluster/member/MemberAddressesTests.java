@@ -73,7 +73,7 @@ class MemberAddressesTests {
     void malformedAddressIsRefused(String member) {
         assertThatExceptionOfType(StartRefusedException.class)
                 .isThrownBy(new MemberAddresses(searching("10.0.0.7," + member))::getMembers)
-                .withMessageStartingWith("DISPATCH_CLUSTER_MEMBERS=10.0.0.7," + member + ": must be");
+                .withMessageStartingWith("dispatch.cluster.members=10.0.0.7," + member + ": must be");
     }
 
     @Test
@@ -109,7 +109,7 @@ class MemberAddressesTests {
 
         assertThatExceptionOfType(StartRefusedException.class)
                 .isThrownBy(() -> addresses.awaitNames(Duration.ofMillis(1)))
-                .withMessageStartingWith("DISPATCH_CLUSTER_MEMBERS=unknown.invalid: must be");
+                .withMessageStartingWith("dispatch.cluster.members=unknown.invalid: must be");
     }
 
     private static final class ToggledNames extends MemberAddresses {

@@ -20,11 +20,6 @@ class MemberConfigTests {
 
     @ParameterizedTest
     @CsvSource({
-        "dispatch.hero.turn-interval=3s, DISPATCH_HERO_TURN_INTERVAL, 3000ms",
-        "dispatch.hero.rest-probability=0.5, DISPATCH_HERO_REST_PROBABILITY, 0.5",
-        "dispatch.hero.win-probability=1, DISPATCH_HERO_WIN_PROBABILITY, 1.0",
-        "dispatch.hero.max-wound=0, DISPATCH_HERO_MAX_WOUND, 0",
-        "dispatch.hero.max-recovery=7, DISPATCH_HERO_MAX_RECOVERY, 7",
         "dispatch.cluster.backups=2, DISPATCH_CLUSTER_BACKUPS, 2",
         "dispatch.cluster.failure-detection=9s, DISPATCH_CLUSTER_FAILURE_DETECTION, 9s",
         "dispatch.store.url=jdbc:postgresql://127.0.0.1:1/dispatch, DISPATCH_STORE, postgresql",

@@ -116,7 +116,7 @@ class MemberLossTests {
         Config config = members.config(Map.of());
         assertThatExceptionOfType(StartRefusedException.class)
                 .isThrownBy(() -> HazelcastConfiguration.join(config, Duration.ofMillis(1)))
-                .withMessageContaining("admits no centers");
+                .withMessageContaining("admits no instances");
 
         CompletableFuture<HazelcastInstance> joining =
                 CompletableFuture.supplyAsync(() -> HazelcastConfiguration.join(config, Duration.ofSeconds(60)));

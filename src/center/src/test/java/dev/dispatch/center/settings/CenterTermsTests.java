@@ -1,0 +1,19 @@
+package dev.dispatch.center.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.settings.Terms;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CenterTermsTests {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        An instance waits for other instances              | A center waits for other centers
+        Set dispatch.cluster.minimum-centers=%d. Then stop | Set DISPATCH_CLUSTER_MINIMUM_CENTERS=%d. Then stop
+        dispatch.city %s is taken by an instance           | CITY_NAME %s is taken by a center
+        """)
+    void engineSpeaksOfCentersAndVariables(String template, String message) {
+        assertThat(Terms.of(template)).isEqualTo(message);
+    }
+}

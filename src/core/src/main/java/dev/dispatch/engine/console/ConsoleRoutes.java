@@ -1,0 +1,132 @@
+package dev.dispatch.engine.console;
+
+import static dev.dispatch.engine.console.Http.answer;
+import static dev.dispatch.engine.console.Http.noRoute;
+import static dev.dispatch.engine.console.Http.problem;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.springframework.web.servlet.function.RequestPredicates.GET;
+import static org.springframework.web.servlet.function.RequestPredicates.path;
+
+import dev.dispatch.engine.cluster.AloneCheck;
+import dev.dispatch.engine.cluster.DrainRefusedException;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.turn.KindRunner;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.MediaTypeFactory;
+import org.springframework.util.StringUtils;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.HandlerFunction;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import org.springframework.web.util.HtmlUtils;
+
+/**
+ * Serves the console and the API of an application's workers. The application's security rules apply, and requests from other machines
+ * need a login. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
+ */
+public record ConsoleRoutes(
+        Map<String, KindRunner<?>> kinds, Supplier<Instances> instances, Supplier<AloneCheck> alone) {
+    private static final String API = "/dispatch/api/workers";
+    private static final String INSTANCES = "/dispatch/api/centers";
+    private static final String KIND = API + "/{kind}";
+    private static final Set<String> FORWARDED = Set.of("Forwarded", "X-Forwarded-For");
+    private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]", "::1");
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    public RouterFunction<ServerResponse> routes() {
+        WorkersController workers = new WorkersController(kinds);
+        InstancesController members = new InstancesController(instances, alone);
+        return RouterFunctions.route()
+                .route(GET("/dispatch").or(GET("/dispatch/")).or(GET("/dispatch/workers/**")), ConsoleRoutes::page)
+                .GET("/dispatch/files/{folder:workers|static}/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
+                .GET(INSTANCES, members::list)
+                .POST(INSTANCES + "/{id}/{action:drain|resume}", members::steer)
+                .GET(API, workers::kinds)
+                .GET(KIND, workers::list)
+                .DELETE(KIND, workers::terminateAll)
+                .GET(KIND + "/{name}", workers::find)
+                .DELETE(KIND + "/{name}", workers::terminate)
+                // ?name= is for names that cannot be path segments, such as .. or a/b
+                .GET(KIND + "/", workers::find)
+                .DELETE(KIND + "/", workers::terminate)
+                .POST(KIND + "/{action:run|pause|resume|terminate}", workers::steer)
+                .route(path("/dispatch/api/**"), Http::noRoute)
+                .filter(ConsoleRoutes::guard)
+                .build();
+    }
+
+    /** Checks the access, and turns each exception into a problem detail. */
+    private static ServerResponse guard(ServerRequest request, HandlerFunction<ServerResponse> handler) {
+        try {
+            return request.principal().isPresent() || isLocal(request.servletRequest())
+                    ? handler.handle(request)
+                    : problem(
+                            request,
+                            HttpStatus.FORBIDDEN,
+                            "Log in to the application, or open this page on its machine");
+        } catch (ResponseStatusException e) {
+            return problem(request, HttpStatus.valueOf(e.getStatusCode().value()), e.getReason());
+        } catch (IllegalArgumentException e) {
+            return problem(request, HttpStatus.BAD_REQUEST, e.getMessage());
+        } catch (DrainRefusedException e) {
+            return problem(request, HttpStatus.CONFLICT, e.getMessage());
+        } catch (WorkersUnavailableException e) {
+            return problem(request, HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
+        } catch (Exception e) {
+            log.error(
+                    "{} {} failed; answering 500",
+                    request.method(),
+                    request.requestPath().value(),
+                    e);
+            return problem(request, HttpStatus.INTERNAL_SERVER_ERROR, "The log of the application has the cause");
+        }
+    }
+
+    private static boolean isLocal(HttpServletRequest request) throws IOException {
+        // The name counts, too: another site can point its own name to this machine (DNS rebinding)
+        return LOCAL_NAMES.contains(request.getServerName())
+                && FORWARDED.stream().allMatch(header -> request.getHeader(header) == null)
+                && InetAddress.getByName(request.getRemoteAddr()).isLoopbackAddress();
+    }
+
+    private static ServerResponse page(ServerRequest request) throws IOException {
+        // Relative links work with any context path, servlet path and proxy
+        String path = request.requestPath().pathWithinApplication().value();
+        String page = new ClassPathResource("dispatch/workers/index.html")
+                .getContentAsString(UTF_8)
+                .replace("{base}", "../".repeat(StringUtils.countOccurrencesOf(path, "/") - 1) + "dispatch")
+                .replace("{csrfHeader}", csrf(request, "headerName"))
+                .replace("{csrfToken}", csrf(request, "token"));
+        return answer(HttpStatus.OK, MediaType.TEXT_HTML, page.getBytes(UTF_8));
+    }
+
+    /** Reads Spring Security's CSRF token by reflection, as the application may not have that library. */
+    private static String csrf(ServerRequest request, String property) {
+        return request.attribute("_csrf")
+                .map(token ->
+                        HtmlUtils.htmlEscape(String.valueOf(new BeanWrapperImpl(token).getPropertyValue(property))))
+                .orElse("");
+    }
+
+    private static ServerResponse file(ServerRequest request) throws IOException {
+        ClassPathResource file = new ClassPathResource(
+                "dispatch/" + request.pathVariable("folder") + "/" + request.pathVariable("file"));
+        MediaType type = MediaTypeFactory.getMediaType(file).orElseThrow();
+        return file.exists() ? answer(HttpStatus.OK, type, file.getContentAsByteArray()) : noRoute(request);
+    }
+}

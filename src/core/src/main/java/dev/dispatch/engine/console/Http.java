@@ -1,0 +1,61 @@
+package dev.dispatch.engine.console;
+
+import static org.springframework.http.HttpStatus.NOT_FOUND;
+
+import dev.dispatch.engine.registry.PageRequest;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Reads requests and writes answers without the application's message converters and error pages. */
+final class Http {
+    static final JsonMapper JSON = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    record Problem(String title, int status, String detail, String instance) {}
+
+    private Http() {}
+
+    /** See {@link PageRequest#parameters}. */
+    static Map<String, String> parameters(ServerRequest request, String... known) {
+        return PageRequest.parameters(request.servletRequest().getQueryString(), List.of(known));
+    }
+
+    static ServerResponse noRoute(ServerRequest request) {
+        return problem(request, NOT_FOUND, "There is no " + request.method() + " at this address. Check the URL.");
+    }
+
+    static ServerResponse problem(ServerRequest request, HttpStatus status, @Nullable String detail) {
+        Problem problem = new Problem(
+                status.getReasonPhrase(),
+                status.value(),
+                String.valueOf(detail),
+                request.requestPath().value());
+        return answer(status, MediaType.APPLICATION_PROBLEM_JSON, JSON.writeValueAsBytes(problem));
+    }
+
+    static ServerResponse json(Object body) {
+        return answer(HttpStatus.OK, MediaType.APPLICATION_JSON, JSON.writeValueAsBytes(body));
+    }
+
+    static ServerResponse answer(HttpStatus status, MediaType type, byte[] body) {
+        ServerResponse.BodyBuilder answer = ServerResponse.status(status)
+                .contentType(type)
+                .header("Cache-Control", "no-store")
+                .header("X-Frame-Options", "SAMEORIGIN");
+        if (status == HttpStatus.SERVICE_UNAVAILABLE) {
+            answer.header("Retry-After", "1");
+        }
+        return answer.build((request, response) -> {
+            response.getOutputStream().write(body);
+            return null;
+        });
+    }
+}

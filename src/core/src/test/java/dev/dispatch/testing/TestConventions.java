@@ -1,0 +1,57 @@
+package dev.dispatch.testing;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAnnotation;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.lang.ArchRule;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+
+/** Conventions that the tests of all modules keep. */
+public final class TestConventions {
+    @ArchTest
+    static final ArchRule noTestSleeps = noClasses()
+            .should()
+            .callMethod(Thread.class, "sleep", long.class)
+            .orShould()
+            .callMethod(TimeUnit.class, "sleep", long.class);
+
+    @ArchTest
+    static final ArchRule noTestIsDisabled =
+            noClasses().should().dependOnClassesThat().haveFullyQualifiedName("org.junit.jupiter.api.Disabled");
+
+    /** {@code bin/test} leaves these tests out. */
+    @ArchTest
+    static final ArchRule testsThatStartAMemberAreTagged = classes()
+            .that()
+            .haveSimpleNameEndingWith("Tests")
+            .and(dependOnAnyOf("TestCluster", "SpringBootTest", "HazelcastInstanceFactory"))
+            .should()
+            .beMetaAnnotatedWith(tag("cluster"));
+
+    private static DescribedPredicate<JavaClass> dependOnAnyOf(String... types) {
+        return describe(
+                "depend on any of " + List.of(types),
+                type -> type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(each ->
+                                List.of(types).contains(each.getTargetClass().getSimpleName())));
+    }
+
+    private static DescribedPredicate<JavaAnnotation<?>> tag(String name) {
+        return describe(
+                "@Tag " + name,
+                annotation -> annotation.getRawType().isEquivalentTo(Tag.class)
+                        && annotation.get("value").filter(name::equals).isPresent());
+    }
+
+    /** JUnit 4 is on the classpath for Hazelcast only; nothing would run such a test. */
+    @ArchTest
+    static final ArchRule noTestUsesJUnit4 =
+            noClasses().should().dependOnClassesThat().resideInAPackage("org.junit");
+}
