@@ -6,11 +6,11 @@ import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import com.hazelcast.internal.serialization.impl.compact.Schema;
 import com.hazelcast.internal.serialization.impl.compact.SchemaService;
-import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.registry.protocol.ProtocolTypes;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.center.registry.HeroProtocol;
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.cluster.member.CompactType;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,12 +44,12 @@ public class RosterSerializationBenchmark {
     public int heroes;
 
     private final InternalSerializationService serialization = serialization();
-    private final Roster roster = new Roster(Superhero.TYPE);
+    private final HeroRoster roster = new HeroRoster(Superhero.TYPE);
     private Data data = serialization.toData(roster);
 
     private static InternalSerializationService serialization() {
         Config config = new Config();
-        CompactType.register(config, ProtocolTypes.of(RULES));
+        CompactType.register(config, HeroProtocol.types(RULES));
         return new DefaultSerializationServiceBuilder()
                 .setConfig(config.getSerializationConfig())
                 .setSchemaService(new Schemas())
@@ -74,7 +74,7 @@ public class RosterSerializationBenchmark {
     }
 
     @Benchmark
-    public Roster decode() {
+    public HeroRoster decode() {
         return serialization.toObject(data);
     }
 

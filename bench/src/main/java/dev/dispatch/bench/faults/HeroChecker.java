@@ -1,8 +1,8 @@
 package dev.dispatch.bench.faults;
 
-import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.roster.Tombstone;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

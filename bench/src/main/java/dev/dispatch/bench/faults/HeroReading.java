@@ -2,11 +2,11 @@ package dev.dispatch.bench.faults;
 
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
-import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Superhero.Activity;
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package dev.dispatch.bench.jmh;
 
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.roster.Placement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,7 +43,7 @@ public class BeatBenchmark {
     public int heroes;
 
     private final UUID center = new UUID(0, 1);
-    private final Roster roster = new Roster(Superhero.TYPE);
+    private final HeroRoster roster = new HeroRoster(Superhero.TYPE);
     private long now = 1_000_000_000_000L;
 
     /** Fills the roster with an equal number of turns due in each beat. */

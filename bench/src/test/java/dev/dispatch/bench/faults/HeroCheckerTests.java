@@ -2,12 +2,12 @@ package dev.dispatch.bench.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.center.replay.TurnRandom;
-import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.engine.roster.Tombstone;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -12,7 +12,7 @@ public final class HttpAddress {
     private HttpAddress() {}
 
     /** Refuses the start if the configured port is taken. */
-    static void requireFree(CenterProperties settings, InetAddress bind) {
+    public static void requireFree(CenterProperties settings, InetAddress bind) {
         Integer port = settings.port();
         if (port != null && ListenAddress.tryPort(bind, port).isEmpty()) {
             throw new StartRefusedException(

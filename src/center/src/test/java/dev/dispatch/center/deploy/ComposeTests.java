@@ -2,7 +2,6 @@ package dev.dispatch.center.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +12,9 @@ class ComposeTests {
     private final Manifest compose = Manifest.in(Path.of("docker-compose.yml")).get(0);
 
     @Test
-    void composePassesOnEverySettingThatAContainerCanUse() throws IOException {
+    void composePassesOnEverySettingThatAContainerCanUse() {
         List<String> settings = new ArrayList<>(KubernetesTests.variables());
-        settings.removeIf(name -> !name.startsWith("DISPATCH_"));
+
         // the image sets port and address, each center needs a city of its own, and the store is PostgreSQL
         settings.removeAll(List.of(
                 "DISPATCH_CITY",

@@ -3,7 +3,9 @@ package dev.dispatch.center.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.SettingNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.core.io.ClassPathResource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -162,7 +163,7 @@ class KubernetesTests {
 
     /** Kubernetes would add variables such as DISPATCH_PORT for the service. */
     @Test
-    void onlyExistingSettingsAreUsed() throws IOException {
+    void onlyExistingSettingsAreUsed() {
         List<String> settings = variables();
 
         assertThat(centers.at("spec.template.spec.enableServiceLinks").booleanValue())
@@ -174,13 +175,10 @@ class KubernetesTests {
     }
 
     /** Names of all settings as environment variables. */
-    static List<String> variables() throws IOException {
-        ClassPathResource metadata = new ClassPathResource("META-INF/spring-configuration-metadata.json");
-        return new JsonMapper()
-                .readTree(metadata.getContentAsByteArray())
-                .path("properties")
-                .valueStream()
-                .map(property -> property.path("name").asString())
+    static List<String> variables() {
+        return Stream.of(DispatchProperties.class, CenterProperties.class)
+                .flatMap(settings -> SettingNames.of(settings).stream())
+                .map(name -> "dispatch." + name)
                 .map(name -> name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"))
                 .toList();
     }

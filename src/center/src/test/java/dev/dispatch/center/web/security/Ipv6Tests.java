@@ -3,20 +3,19 @@ package dev.dispatch.center.web.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.center.settings.HttpAddress;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.NeedsIpv6;
+import dev.dispatch.testing.TestSettings;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 
@@ -61,12 +60,10 @@ class Ipv6Tests {
 
     @Test
     void takenPortIsRefused() {
-        var settings =
-                new MapConfigurationPropertySource(Map.of("dispatch.bind-address", "::1", "dispatch.port", port));
-        DispatchProperties properties = new Binder(settings).bindOrCreate("dispatch", DispatchProperties.class);
+        CenterProperties settings = TestSettings.of(CenterProperties.class, "dispatch.port=" + port);
 
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() -> ListenAddress.requireUsable(properties))
+                .isThrownBy(() -> HttpAddress.requireFree(settings, InetAddress.getByName("::1")))
                 .withMessageContaining("PORT %d is taken", port);
     }
 }
