@@ -120,8 +120,9 @@ final class RunningTurn<S> implements Turn {
                     worker.name(),
                     kind.name(),
                     failure); // KindMetrics warns without a trace
+            long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline(), clock.millis());
             boolean isFatal = NestedExceptionUtils.getMostSpecificCause(failure) instanceof OutOfMemoryError;
-            end(isFatal ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt(before)), message(failure));
+            end(isFatal ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), message(failure));
         }
         return true;
     }
@@ -193,20 +194,6 @@ final class RunningTurn<S> implements Turn {
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
         result = new WorkerRoster.Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
-    }
-
-    /** After a pause, or with the next turn of the schedule if that comes first. */
-    private long retryAt(@Nullable Decoded<S> before) {
-        long now = clock.millis();
-        long retry = now + kind.settings().retryMillis(entry.failedAttempts() + 1);
-        try {
-            return before == null
-                    ? retry
-                    : Math.min(retry, kind.timing(before.state()).latestRetry(deadline(), now));
-        } catch (RuntimeException | Error e) {
-            log.debug("The schedule of {} ({}) failed, too", name(), kind.name(), e);
-            return retry;
-        }
     }
 
     private synchronized String message(Throwable failure) {

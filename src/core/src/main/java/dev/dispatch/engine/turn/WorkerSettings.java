@@ -104,10 +104,4 @@ public record WorkerSettings(
             throw InvalidSettingsException.of(e);
         }
     }
-
-    /** The pause after so many failed attempts. */
-    public long retryMillis(int failedAttempts) {
-        double pause = (double) retryAfter.toMillis() * Math.pow(2, failedAttempts - 1.0);
-        return (long) Math.min(pause, (double) maxRetryAfter.toMillis());
-    }
 }

@@ -3,6 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.engine.turn.RetryBackoff;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
@@ -143,8 +144,8 @@ class WorkerSettingsTests {
         Duration century = Duration.ofDays(36_500);
         assertThat(settings.limit()).isEqualTo(1_000_000_000);
         assertThat(settings.timeout()).isEqualTo(century);
-        assertThat(settings.retryMillis(1)).isEqualTo(century.toMillis());
-        assertThat(settings.retryMillis(Integer.MAX_VALUE)).isEqualTo(century.toMillis());
+        assertThat(RetryBackoff.pauseMillis(settings, 1)).isEqualTo(century.toMillis());
+        assertThat(RetryBackoff.pauseMillis(settings, Integer.MAX_VALUE)).isEqualTo(century.toMillis());
     }
 
     /** Starts with one variable or argument. */

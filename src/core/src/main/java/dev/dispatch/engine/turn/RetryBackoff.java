@@ -1,0 +1,42 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.worker.Workers;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** When a failed turn is retried. */
+public final class RetryBackoff {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private RetryBackoff() {}
+
+    /** The pause after so many failed attempts; each is twice as long as the one before. */
+    public static long pauseMillis(WorkerSettings settings, int failedAttempts) {
+        double pause = (double) settings.retryAfter().toMillis() * Math.pow(2, failedAttempts - 1.0);
+        return (long) Math.min(pause, (double) settings.maxRetryAfter().toMillis());
+    }
+
+    /**
+     * After the pause, or with the next turn of the schedule if that comes first.
+     *
+     * @param worker as it was before the attempt that has failed
+     * @param state null if it cannot be read
+     */
+    static <S> long retryAt(
+            WorkerKind<S> kind, WorkerSnapshot worker, @Nullable Decoded<S> state, Deadline deadline, long now) {
+        long retry = now + pauseMillis(kind.settings(), WorkerEntry.of(worker).failedAttempts() + 1);
+        try {
+            return state == null
+                    ? retry
+                    : Math.min(retry, kind.timing(state.state()).latestRetry(deadline, now));
+        } catch (RuntimeException | Error e) {
+            log.debug("The schedule of {} ({}) failed, too", worker.name(), kind.name(), e);
+            return retry;
+        }
+    }
+}
