@@ -1,28 +1,37 @@
 package dev.dispatch;
 
 import static java.util.stream.Collectors.toMap;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.turn.WorkerSettings;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Parameter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Checks documents against the repository: links, class names, settings and the size of the README. */
+/** Checks documents against the repository: links, class names, settings, vocabulary and size. */
 class DocumentationTest {
     private static final Path ROOT = Path.of("").toAbsolutePath();
+    private static final Path DOCS = ROOT.resolve("docs");
+    private static final Path INTERNALS = DOCS.resolve("internals");
     private static final int README_BYTES = 6_000;
+    private static final int MOST_WORDS = 17_000;
 
     private static final Pattern FENCED_BLOCK = Pattern.compile("(?ms)^```.*?^```$");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
@@ -32,7 +41,12 @@ class DocumentationTest {
     private static final Pattern CLASS_LINK = Pattern.compile("\\[`([A-Z]\\w+)[^]]*]\\([^)]*?(\\w+)\\.java\\)");
     private static final Pattern QUALIFIED_NAME = Pattern.compile("`dev\\.dispatch((?:\\.\\w+)+)`");
     private static final Pattern TEST_NAME = Pattern.compile("`([A-Z]\\w+(?:Tests?|IT))`");
-    private static final Pattern SETTING = Pattern.compile("(?m)^\\| `([A-Z_]+)` \\| `([^`]+)` \\| `?([^`|]+?)`? \\|");
+    private static final Pattern CLASS_NAME = Pattern.compile("`([A-Z][a-z]+[A-Z]\\w+)`");
+    private static final Pattern SETTING =
+            Pattern.compile("(?m)^(?:\\| `([A-Z_]+)` )?\\| `(dispatch\\.[^`]+)` \\| `?([^`|]+?)`? \\|.+\\|$");
+    private static final Pattern CODE = Pattern.compile("`[^`\n]+`");
+    private static final Pattern FOREIGN_WORD =
+            Pattern.compile("(?i)\\b(centers?|(super)?hero(es)?|city|cities|beats?|patrols?|rosters?)\\b");
 
     private record Page(Path path, String text) {
 
@@ -83,23 +97,40 @@ class DocumentationTest {
 
     @Test
     void qualifiedNamesExist() {
-        assertThat(documents().flatMap(page -> page.find(QUALIFIED_NAME)).filter(name -> {
-                    Path path = ROOT.resolve(
-                            "src/main/java/dev/dispatch" + name.group(1).replace('.', '/'));
-                    return !Files.exists(path) && !Files.exists(Path.of(path + ".java"));
-                }))
+        List<String> sources = sources()
+                .map(file -> file.toString().replace(File.separatorChar, '.'))
+                .toList();
+
+        assertThat(documents()
+                        .flatMap(page -> page.find(QUALIFIED_NAME))
+                        .filter(name -> sources.stream()
+                                .noneMatch(file -> file.contains("dev.dispatch" + name.group(1) + "."))))
                 .isEmpty();
     }
 
     @Test
     void namedTestsExist() {
-        List<String> tests = files(ROOT.resolve("src/test/java"), ".java")
-                .map(file -> file.getFileName().toString())
-                .toList();
+        List<String> files =
+                sources().map(file -> file.getFileName().toString()).toList();
 
         assertThat(documents()
                         .flatMap(page -> page.find(TEST_NAME))
-                        .filter(name -> !tests.contains(name.group(1) + ".java")))
+                        .filter(name -> !files.contains(name.group(1) + ".java")))
+                .isEmpty();
+    }
+
+    /** Also those of libraries, if the code uses them. */
+    @Test
+    void namedClassesOccurInTheCode() {
+        Set<String> words = sources()
+                .flatMap(file -> Arrays.stream(read(file).text().split("\\W+")))
+                .collect(toSet());
+
+        assertThat(documents()
+                        .filter(page ->
+                                page.path().startsWith(INTERNALS) || page.path().endsWith("CONTRIBUTING.md"))
+                        .flatMap(page -> page.find(CLASS_NAME))
+                        .filter(name -> !words.contains(name.group(1))))
                 .isEmpty();
     }
 
@@ -116,19 +147,46 @@ class DocumentationTest {
     }
 
     @Test
-    void documentedSettingsAndDefaultsAreThoseOfTheCode() {
-        Map<String, String> documented = settings()
-                .collect(toMap(
-                        setting -> setting.group(2), setting -> setting.group(3).replace("–", "")));
+    void documentsAreShort() {
+        assertThat(documents()
+                        .mapToInt(page -> page.text().split("\\s+", -1).length)
+                        .sum())
+                .isLessThanOrEqualTo(MOST_WORDS);
+    }
 
-        assertThat(documented)
-                .containsExactlyInAnyOrderEntriesOf(settings("dispatch", DispatchProperties.class)
-                        .collect(toMap(Map.Entry::getKey, Map.Entry::getValue)));
+    /** Released names of fields and settings may have these words. */
+    @Test
+    void guidesOfTheLibraryUseOnlyItsWords() {
+        assertThat(pages().filter(page -> DOCS.equals(page.path().getParent()))
+                        .map(page ->
+                                new Page(page.path(), CODE.matcher(page.text()).replaceAll("")))
+                        .flatMap(page -> page.find(FOREIGN_WORD)))
+                .isEmpty();
+    }
+
+    @Test
+    void referenceHasTheSettingsAndDefaultsOfTheLibrary() {
+        Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
+        settings.putAll(settings("dispatch.workers.<kind>", WorkerSettings.class));
+        // An application reads these itself
+        settings.putAll(
+                Map.of("dispatch.cluster.name", "", "dispatch.web.enabled", "true", "dispatch.web.path", "/dispatch"));
+
+        assertThat(documentedSettings("reference.md")).containsExactlyInAnyOrderEntriesOf(settings);
+    }
+
+    @Test
+    void configurationHasTheSettingsAndDefaultsOfACenter() {
+        Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
+        settings.putAll(settings("dispatch", CenterProperties.class));
+
+        assertThat(documentedSettings("center/configuration.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }
 
     @Test
     void variablesAreThoseOfTheirProperties() {
-        assertThat(settings()
+        assertThat(read(DOCS.resolve("center/configuration.md"))
+                        .find(SETTING)
                         .filter(setting -> setting.group(1).startsWith("DISPATCH_"))
                         .filter(setting -> !setting.group(1).equals("DISPATCH_STORE"))
                         .filter(setting ->
@@ -145,20 +203,26 @@ class DocumentationTest {
                 && (target.length == 1 || read(file).anchors().contains(target[1]));
     }
 
-    private static Stream<Found> settings() {
-        return read(ROOT.resolve("docs/configuration.md")).find(SETTING);
+    private static Map<String, String> documentedSettings(String page) {
+        return read(DOCS.resolve(page))
+                .find(SETTING)
+                .collect(toMap(
+                        setting -> setting.group(2), setting -> setting.group(3).replace("–", "")));
     }
 
     /** Properties with their defaults, which are empty for none. */
-    private static Stream<Map.Entry<String, String>> settings(String prefix, Class<?> type) {
-        return Arrays.stream(type.getDeclaredConstructors()[0].getParameters()).flatMap(parameter -> {
+    private static Map<String, String> settings(String prefix, Class<?> type) {
+        Map<String, String> settings = new HashMap<>();
+        for (Parameter parameter : type.getDeclaredConstructors()[0].getParameters()) {
             String name = prefix + "."
                     + parameter.getName().replaceAll("(?=[A-Z])", "-").toLowerCase(Locale.ROOT);
             Class<?> group = parameter.getType();
-            return group.getEnclosingClass() == DispatchProperties.class && group.isRecord()
-                    ? settings(name, group)
-                    : Stream.of(Map.entry(name, defaultOf(parameter)));
-        });
+            settings.putAll(
+                    group.isMemberClass() && group.isRecord()
+                            ? settings(name, group)
+                            : Map.of(name, defaultOf(parameter)));
+        }
+        return settings;
     }
 
     private static String defaultOf(Parameter parameter) {
@@ -167,13 +231,25 @@ class DocumentationTest {
     }
 
     private static Stream<Page> documents() {
-        Stream<Page> atRoot = Stream.of("README.md", "CONTRIBUTING.md", "SECURITY.md", "CHANGELOG.md")
+        Stream<Page> others = Stream.of(
+                        "README.md",
+                        "CONTRIBUTING.md",
+                        "SECURITY.md",
+                        "CHANGELOG.md",
+                        "examples/site-watch/README.md",
+                        ".github/PULL_REQUEST_TEMPLATE.md")
                 .map(name -> read(ROOT.resolve(name)));
-        return Stream.concat(atRoot, pages());
+        return Stream.concat(others, pages());
     }
 
     private static Stream<Page> pages() {
-        return files(ROOT.resolve("docs"), ".md").map(DocumentationTest::read);
+        return files(DOCS, ".md").map(DocumentationTest::read);
+    }
+
+    private static Stream<Path> sources() {
+        return Stream.of("src", "examples")
+                .flatMap(folder -> files(ROOT.resolve(folder), ".java"))
+                .filter(file -> !ROOT.relativize(file).toString().contains("target" + File.separator));
     }
 
     private static Stream<Path> files(Path folder, String ending) {
