@@ -6,8 +6,8 @@ FROM eclipse-temurin:25-jdk AS sources
 WORKDIR /sources
 COPY .mvn .mvn
 COPY mvnw pom.xml ./
-COPY src/main src/main
-RUN ./mvnw -B -q -ntp -Dmaven.test.skip=true package && mv target/dispatch.jar /
+COPY src src
+RUN ./mvnw -B -q -ntp -pl src/center -am -Dmaven.test.skip=true package && mv target/dispatch.jar /
 
 FROM scratch AS built
 COPY target/dispatch.jar /

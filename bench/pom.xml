@@ -76,13 +76,20 @@
     </dependencyManagement>
 
     <dependencies>
+        <!-- The plain jars from bin/build, because these modules are in no repository -->
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch</artifactId>
+            <artifactId>dispatch-core</artifactId>
             <version>${project.version}</version>
-            <!-- The plain jar from bin/build, because Dispatch is in no repository -->
             <scope>system</scope>
-            <systemPath>${maven.multiModuleProjectDirectory}/target/library/dispatch.jar</systemPath>
+            <systemPath>${maven.multiModuleProjectDirectory}/src/core/target/dispatch-core-${project.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+            <groupId>dev.dispatch</groupId>
+            <artifactId>dispatch-center</artifactId>
+            <version>${project.version}</version>
+            <scope>system</scope>
+            <systemPath>${maven.multiModuleProjectDirectory}/src/center/target/dispatch.jar</systemPath>
         </dependency>
         <dependency>
             <groupId>org.openjdk.jmh</groupId>

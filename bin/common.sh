@@ -8,7 +8,7 @@ unset GREP_OPTIONS
 
 # The executable jar, the plain jar of which it is made, and the folder with the executable jar extracted, from which centers start
 jar=target/dispatch.jar
-plain=target/library/dispatch.jar
+plain=src/center/target/dispatch.jar
 center=target/center
 
 say() { echo "dispatch: $*"; }

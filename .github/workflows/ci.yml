@@ -51,6 +51,6 @@ jobs:
         with:
           name: reports
           path: |
-            target/*-reports
+            src/*/target/*-reports
             target/**/*.log
             target/**/*.png

@@ -36,4 +36,6 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: ./mvnw -B -ntp test-compile failsafe:integration-test failsafe:verify -Dit.test='*InterleavingsIT' -Dinterleavings=5000
+      - run: >-
+          ./mvnw -B -ntp -pl src/center -am test-compile failsafe:integration-test failsafe:verify
+          -Dit.test='*InterleavingsIT' -Dinterleavings=5000

@@ -21,28 +21,22 @@
         <maven.deploy.skip>true</maven.deploy.skip>
     </properties>
 
-    <dependencyManagement>
-        <dependencies>
-            <!-- Nothing logs through Log4j, but each start would initialize it for the loggers of Spring -->
-            <dependency>
-                <groupId>org.springframework.boot</groupId>
-                <artifactId>spring-boot-starter-logging</artifactId>
-                <version>${spring-boot.version}</version>
-                <exclusions>
-                    <exclusion>
-                        <groupId>org.apache.logging.log4j</groupId>
-                        <artifactId>log4j-to-slf4j</artifactId>
-                    </exclusion>
-                </exclusions>
-            </dependency>
-        </dependencies>
-    </dependencyManagement>
-
     <dependencies>
         <dependency>
             <groupId>dev.dispatch</groupId>
             <artifactId>dispatch-core</artifactId>
             <version>${project.version}</version>
+        </dependency>
+        <!-- Nothing logs through Log4j, but each start would initialize it for the loggers of Spring -->
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-logging</artifactId>
+            <exclusions>
+                <exclusion>
+                    <groupId>org.apache.logging.log4j</groupId>
+                    <artifactId>log4j-to-slf4j</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>com.hazelcast</groupId>
@@ -249,8 +243,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-jar-plugin</artifactId>
                 <configuration>
-                    <!-- The executable jar is another file, which Spring Boot deletes first: a running center keeps a deleted jar
-                         open, but breaks when its jar is overwritten -->
+                    <!-- bin/build compares the sources with the time of this jar -->
                     <forceCreation>true</forceCreation>
                     <archive>
                         <manifestEntries>
@@ -264,6 +257,9 @@
             <plugin>
                 <groupId>org.cyclonedx</groupId>
                 <artifactId>cyclonedx-maven-plugin</artifactId>
+                <configuration>
+                    <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
             </plugin>
             <plugin>
                 <groupId>org.springframework.boot</groupId>
@@ -271,6 +267,7 @@
                 <configuration>
                     <jvmArguments>${hazelcast.jvm-flags} ${unsafe.jvm-flags}</jvmArguments>
                     <excludeGroupIds>org.checkerframework</excludeGroupIds>
+                    <!-- Spring Boot deletes the jar first: a running center keeps a deleted jar open, but breaks if it is overwritten -->
                     <outputDirectory>${dispatch.root}/target</outputDirectory>
                     <attach>false</attach>
                 </configuration>
@@ -283,6 +280,11 @@
                         </goals>
                         <configuration>
                             <jvmArguments>${hazelcast.jvm-flags} ${unsafe.jvm-flags} ${short.jvm-flags}</jvmArguments>
+                            <!-- As /actuator/info was released -->
+                            <additionalProperties>
+                                <artifact>dispatch</artifact>
+                                <name>Dispatch</name>
+                            </additionalProperties>
                         </configuration>
                     </execution>
                 </executions>

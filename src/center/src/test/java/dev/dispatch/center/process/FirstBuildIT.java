@@ -28,15 +28,15 @@ class FirstBuildIT {
     @Test
     void buildsAndTrainsOnceAndStopsTrainingWhenInterrupted() throws Exception {
         Files.createDirectory(project);
-        run(0, "cp", "-R", ".mvn", "mvnw", "pom.xml", "bin", "src", project.toString());
+        run(0, "sh", "-c", "cp -R --parents .mvn mvnw pom.xml bin src/*/pom.xml src/*/src \"$0\"", project.toString());
 
-        Path broken = Files.writeString(project.resolve("src/main/java/Broken.java"), "class {");
+        Path broken = Files.writeString(project.resolve("src/core/src/main/java/Broken.java"), "class {");
         assertThat(run(1, build("-Xmx200m")))
                 .contains("Broken.java:[1,6]", "dispatch: the build failed; see target/build.log");
         Files.delete(broken);
 
         // the jar of this build, to save time
-        run(0, "cp", "-R", "target/dispatch.jar", "target/library", project + "/target");
+        run(0, "cp", "--parents", "target/dispatch.jar", "src/center/target/dispatch.jar", project.toString());
         assertThat(run(0, build("-Xmx200m"))).contains("dispatch: trained in");
         assertThat(run(0, build("-Xmx200m"))).isEmpty();
         List<Path> trained = archives();

@@ -1,7 +1,6 @@
 package dev.dispatch.center.simulation;
 
 import dev.dispatch.center.simulation.Schedule.Step;
-import dev.dispatch.engine.turn.WorkerSimulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -32,47 +31,21 @@ final class Simulate {
         }
         boolean trace = options.remove("--trace");
         boolean stored = options.remove("--store");
-        boolean ofWorkers = options.remove("--workers");
         if (options.remove("--test-the-tester")) {
             System.exit(testTheTester(excluded) ? 0 : 1);
         }
         int seed = options.indexOf("--seed");
-        if (seed >= 0 && ofWorkers) {
-            String violation = WorkerSimulation.violation(
-                    Long.parseLong(options.get(seed + 1)), trace ? System.out::println : null);
-            System.out.println(violation == null ? "no violation" : violation);
-            System.exit(violation == null ? 0 : 1);
-        } else if (seed >= 0) {
+        if (seed >= 0) {
             System.exit(replay(Long.parseLong(options.get(seed + 1)), stored, excluded, trace) ? 0 : 1);
         }
         int time = options.indexOf("--for");
         Duration duration = Duration.parse("PT" + (time >= 0 ? options.get(time + 1) : "20s"));
-        if (ofWorkers) {
-            System.exit(runWorkers(duration) ? 0 : 1);
-        }
         Result result = run(new Random().nextLong(), stored, duration, excluded, null, 10);
         int violations = result.violations().size();
         System.out.printf(Locale.ROOT, "%,d schedules, %d violations%n", result.schedules(), violations);
         result.violations()
                 .forEach((failed, violation) -> System.out.printf("seed %d: %s%n", failed, violation.getMessage()));
         System.exit(result.violations().isEmpty() ? 0 : 1);
-    }
-
-    /** Runs new schedules of an application's workers until the time is over or ten have failed. Returns whether all pass. */
-    private static boolean runWorkers(Duration time) {
-        long start = System.nanoTime();
-        long firstSeed = new Random().nextLong();
-        long seed = firstSeed;
-        int violations = 0;
-        for (; System.nanoTime() - start < time.toNanos() && violations < 10; seed++) {
-            String violation = WorkerSimulation.violation(seed, null);
-            if (violation != null) {
-                violations++;
-                System.out.printf(Locale.ROOT, "seed %d: %s%n", seed, violation);
-            }
-        }
-        System.out.printf(Locale.ROOT, "%,d schedules, %d violations%n", seed - firstSeed, violations);
-        return violations == 0;
     }
 
     /** Runs new schedules until the time is over or so many have failed. */
