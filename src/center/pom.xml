@@ -208,6 +208,11 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <dependency>
+            <groupId>org.testcontainers</groupId>
+            <artifactId>testcontainers</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- Only for its model classes, which know the fields of Kubernetes objects -->
         <dependency>
             <groupId>io.kubernetes</groupId>

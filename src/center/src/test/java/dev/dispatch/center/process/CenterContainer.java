@@ -2,19 +2,40 @@ package dev.dispatch.center.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.ContainerNetwork;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.testcontainers.containers.Container.ExecResult;
+import org.testcontainers.containers.ContainerState;
 
-/** A center of the Compose project in its container, and the faults that a test can cause there. */
-record CenterContainer(String id, String network) {
+/**
+ * A center in its container, and the faults that a test can cause there. Unlike the containers of Testcontainers, it asks the engine
+ * for its state each time: a container gets another published port when it is connected to its network again.
+ */
+record CenterContainer(String id) implements ContainerState {
     static final String PASSWORD = "known to the tests";
+    private static final int PORT = 4900;
 
-    /** Its API at the port that is published now, which changes when the container is connected to its network again. */
+    @Override
+    public String getContainerId() {
+        return id;
+    }
+
+    @Override
+    public InspectContainerResponse getContainerInfo() {
+        return getCurrentContainerInfo();
+    }
+
+    @Override
+    public List<Integer> getExposedPorts() {
+        return List.of(PORT);
+    }
+
     CenterApi api() {
-        String published = docker("port", id, "4900").lines().findFirst().orElseThrow();
-        return new CenterApi(URI.create("http://" + published), PASSWORD);
+        return new CenterApi(URI.create("http://127.0.0.1:" + getMappedPort(PORT)), PASSWORD);
     }
 
     String city() {
@@ -23,24 +44,37 @@ record CenterContainer(String id, String network) {
 
     /** SIGKILL; the container's address vanishes too. */
     void kill() {
-        docker("kill", id);
+        getDockerClient().killContainerCmd(id).exec();
     }
 
     /** Freezes all of its processes. */
     void pause() {
-        docker("pause", id);
+        getDockerClient().pauseContainerCmd(id).exec();
     }
 
     void unpause() {
-        docker("unpause", id);
+        getDockerClient().unpauseContainerCmd(id).exec();
     }
 
     void disconnect() {
-        docker("network", "disconnect", network, id);
+        getDockerClient()
+                .disconnectFromNetworkCmd()
+                .withContainerId(id)
+                .withNetworkId(network())
+                .exec();
     }
 
     void connect() {
-        docker("network", "connect", "--alias", "center", network, id);
+        getDockerClient()
+                .connectToNetworkCmd()
+                .withContainerId(id)
+                .withNetworkId(network())
+                .withContainerNetwork(new ContainerNetwork().withAliases("center"))
+                .exec();
+    }
+
+    private String network() {
+        return getContainerInfo().getHostConfig().getNetworkMode();
     }
 
     /** Drops all packets to another container, so that neither can connect to the other. Needs root. */
@@ -53,36 +87,32 @@ record CenterContainer(String id, String network) {
     }
 
     private void route(String change, CenterContainer other) {
-        String pid = docker("inspect", "--format", "{{.State.Pid}}", id);
-        String address =
-                docker("inspect", "--format", "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", other.id);
+        String pid = "" + getContainerInfo().getState().getPidLong();
+        String address = other.getContainerInfo()
+                .getNetworkSettings()
+                .getNetworks()
+                .values()
+                .iterator()
+                .next()
+                .getIpAddress();
         Answer changed = Answer.of(Map.of(), "nsenter", "-t", pid, "-n", "ip", "route", change, "blackhole", address);
         assertThat(changed.status()).as(changed.output()).isZero();
     }
 
     /** Calls the center from inside its container, which works without a network. */
     String askedFromInside(String path) {
-        return docker(
-                "exec",
-                id,
-                "bash",
-                "-c",
-                ". ./common.sh && request GET 4900 %s \"Authorization: Basic $(printf 'dispatcher:%s' | base64)\""
-                        .formatted(path, PASSWORD));
+        return run(". ./common.sh && request GET %d %s \"Authorization: Basic $(printf 'dispatcher:%s' | base64)\""
+                .formatted(PORT, path, PASSWORD));
     }
 
-    String log() {
-        return docker("logs", id);
-    }
-
-    /** Runs a command of Docker, which must succeed, and returns its output. */
-    static String docker(String... arguments) {
-        Answer answer = Answer.of(
-                Map.of(),
-                Stream.concat(Stream.of("docker"), Stream.of(arguments)).toArray(String[]::new));
-        assertThat(answer.status())
-                .as("%s: %s", List.of(arguments), answer.output())
-                .isZero();
-        return answer.output().strip();
+    /** Runs a command of bash in the container, which must succeed, and returns its output. */
+    String run(String command) {
+        try {
+            ExecResult result = execInContainer("bash", "-c", command);
+            assertThat(result.getExitCode()).as("%s: %s", command, result).isZero();
+            return result.getStdout();
+        } catch (IOException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 }

@@ -1,15 +1,16 @@
 package dev.dispatch.center.process;
 
 import static dev.dispatch.center.process.CenterContainer.PASSWORD;
-import static dev.dispatch.center.process.CenterContainer.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import com.github.dockerjava.api.model.Volume;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.slf4j.LoggerFactory;
+import org.testcontainers.containers.GenericContainer;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The image and the Compose file, used as the documentation says, and faults of containers. Each test begins with three centers and all heroes. */
@@ -35,14 +38,11 @@ class ContainerIT {
     @RegisterExtension
     static final NetworkLock network = NetworkLock.ofContainers();
 
-    private static final String PROJECT = "dispatch-test";
     private static final String IMAGE = "dispatch:test";
     private static final int HEROES = 300;
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private static final Map<String, String> SETTINGS = new HashMap<>(Map.of(
-            "COMPOSE_PROJECT_NAME", PROJECT,
-            "COMPOSE_FILE", "docker-compose.yml:src/center/src/test/resources/docker-compose.test.yml",
+    private static final Map<String, String> SETTINGS = Map.of(
             "DISPATCH_IMAGE", IMAGE,
             "DISPATCH_PASSWORD", PASSWORD,
             "DISPATCH_STORE_PASSWORD", "also known to the tests",
@@ -51,7 +51,9 @@ class ContainerIT {
             "DISPATCH_CLUSTER_DISCOVERY", "tcp",
             "DISPATCH_HERO_TURN_INTERVAL", "1s",
             // heroes that never fall
-            "DISPATCH_HERO_MAX_WOUND", "0"));
+            "DISPATCH_HERO_MAX_WOUND", "0");
+
+    private static ComposeProject compose;
 
     /** The oldest first, which is Hazelcast's master. */
     private List<CenterContainer> centers = List.of();
@@ -62,18 +64,22 @@ class ContainerIT {
         return Answer.of(Map.of(), "sh", "-c", "docker version").status() == 0;
     }
 
-    /** Of the jar that was just built. */
+    /** Of the jar that was just built. Testcontainers has no BuildKit, and would also run the stage that builds the sources. */
     @BeforeAll
     static void buildTheImage() {
-        docker("build", "--build-arg", "JAR=built", "--tag", IMAGE, ".");
+        // Without Spring, Logback would print each byte from the engine
+        ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.INFO);
+        compose = new ComposeProject(SETTINGS);
+        Answer built = Answer.of(Map.of(), "docker", "build", "--build-arg", "JAR=built", "--tag", IMAGE, ".");
+        assertThat(built.status()).as(built.output()).isZero();
     }
 
     @AfterAll
     static void removeEverything() {
         // again when a call to the engine took too long
-        await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
-            compose("down", "--volumes");
-            assertThat(containers()).isEmpty();
+        await().ignoreExceptions().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
+            compose.down(true);
+            assertThat(compose.containers()).isEmpty();
         });
     }
 
@@ -99,7 +105,7 @@ class ContainerIT {
 
     private long heartbeatTimeouts() {
         return centers.stream()
-                .flatMap(center -> center.log().lines())
+                .flatMap(center -> center.getLogs().lines())
                 .filter(line -> line.contains("has not sent any heartbeats"))
                 .count();
     }
@@ -144,7 +150,7 @@ class ContainerIT {
         assertNothingLost();
         // Dispatch logs what happened; these warnings of Hazelcast are hidden
         assertThat(centers)
-                .flatExtracting(center -> center.log().lines().toList())
+                .flatExtracting(center -> center.getLogs().lines().toList())
                 .noneMatch(line -> line.matches(".*(is completely lost!|LockClusterStateOp"
                         + "|Ignoring received partition table|before startup is completed).*"));
     }
@@ -202,21 +208,19 @@ class ContainerIT {
     @Test
     void rollingRestartKeepsAllHeroesAndStopsAtARefusedCenter() {
         centers = up(2);
-        List<String> database = containers("label=com.docker.compose.service=postgres");
-        List<String> all = containers();
-        Map<String, String> otherBackups = new HashMap<>(SETTINGS);
-        otherBackups.put("DISPATCH_CLUSTER_BACKUPS", "2");
+        List<String> database = compose.containers("label=com.docker.compose.service=postgres");
+        List<String> all = compose.containers();
 
-        Answer refused = Answer.of(otherBackups, "bin/compose-restart");
+        Answer refused = compose.run("bin/compose-restart", Map.of("DISPATCH_CLUSTER_BACKUPS", "2"));
 
         assertThat(refused.status()).as(refused.output()).isEqualTo(1);
         assertThat(refused.output()).contains("DISPATCH_CLUSTER_BACKUPS", "did not start");
-        assertThat(containers()).isEqualTo(all).isEqualTo(containers("status=running"));
+        assertThat(compose.containers()).isEqualTo(all).isEqualTo(compose.containers("status=running"));
 
-        Answer restarted = Answer.of(SETTINGS, "bin/compose-restart");
+        Answer restarted = compose.run("bin/compose-restart", Map.of());
 
         assertThat(restarted.status()).as(restarted.output()).isZero();
-        assertThat(containers()).hasSize(3).filteredOn(all::contains).isEqualTo(database);
+        assertThat(compose.containers()).hasSize(3).filteredOn(all::contains).isEqualTo(database);
         centers = awaitCenters(2);
         assertNothingLost();
     }
@@ -225,9 +229,9 @@ class ContainerIT {
     @Test
     @Order(Integer.MAX_VALUE)
     void heroesSurviveDownAndUpAndAStoppedCenterStaysDown() {
-        compose("down");
-        assertThat(containers()).isEmpty();
-        SETTINGS.put("DISPATCH_CLUSTER_DISCOVERY", "multicast");
+        compose.down(false);
+        assertThat(compose.containers()).isEmpty();
+        compose.set("DISPATCH_CLUSTER_DISCOVERY", "multicast");
 
         centers = up(3);
 
@@ -240,38 +244,39 @@ class ContainerIT {
                     .isGreaterThanOrEqualTo(before.hero(hero.name()).turns());
         });
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(containers("health=healthy", "ancestor=" + IMAGE))
+                .untilAsserted(() -> assertThat(compose.containers("health=healthy", "ancestor=" + IMAGE))
                         .hasSize(3));
 
         first().send("DELETE", "/api/centers/" + first().idOf(centers.get(2).city()));
 
         await().atMost(Duration.ofSeconds(60))
-                .untilAsserted(() -> assertThat(containers("exited=0")).hasSize(1));
-        assertThat(containers("status=running", "ancestor=" + IMAGE)).hasSize(2);
+                .untilAsserted(() -> assertThat(compose.containers("exited=0")).hasSize(1));
+        assertThat(compose.containers("status=running", "ancestor=" + IMAGE)).hasSize(2);
     }
 
     /** Docker mounts /tmp with noexec. */
     @Test
     void sqliteKeepsItsFileInAVolumeWithReadOnlyRoot() {
-        String name = PROJECT + "-sqlite";
-        String options = "--detach --read-only --tmpfs /tmp --volume %1$s:/dispatch/data --name %1$s "
-                + "--env DISPATCH_STORE=sqlite --env DISPATCH_BIND_ADDRESS=127.0.0.1 %2$s";
-        docker(("run " + options).formatted(name, IMAGE).split(" "));
-        try {
-            String health = ". ./common.sh && get 4900 /actuator/health";
+        try (GenericContainer<?> container = new GenericContainer<>(IMAGE)) {
+            container
+                    .withEnv(Map.of("DISPATCH_STORE", "sqlite", "DISPATCH_BIND_ADDRESS", "127.0.0.1"))
+                    .withTmpFs(Map.of("/tmp", ""))
+                    .withCreateContainerCmdModifier(create -> create.withVolumes(new Volume("/dispatch/data"))
+                            .getHostConfig()
+                            .withReadonlyRootfs(true))
+                    .start();
+            CenterContainer center = new CenterContainer(container.getContainerId());
+
             await().atMost(Duration.ofMinutes(2))
-                    .untilAsserted(() -> assertThat(docker("exec", name, "bash", "-c", health))
+                    .untilAsserted(() -> assertThat(center.run(". ./common.sh && get 4900 /actuator/health"))
                             .contains("\"place\":\"data/dispatch.db\"", "\"failure\":\"none\""));
             // the first line follows the first healthy answer
-            await().until(() -> !docker("logs", name).isEmpty());
-            assertThat(docker("logs", name).lines())
+            await().until(() -> !center.getLogs().isEmpty());
+            assertThat(center.getLogs().lines())
                     .allSatisfy(
                             line -> assertThat(new JsonMapper().readTree(line).has("@timestamp"))
                                     .isTrue());
-            assertThat(docker("exec", name, "ls", "data").lines()).contains("dispatch.db");
-        } finally {
-            docker("rm", "--force", name);
-            docker("volume", "rm", "--force", name);
+            assertThat(center.run("ls data").lines()).contains("dispatch.db");
         }
     }
 
@@ -322,13 +327,13 @@ class ContainerIT {
 
     /** Starts the database and this many centers, or stops the youngest ones, and waits until the rest is one cluster. */
     private static List<CenterContainer> up(int count) {
-        compose("up", "--detach", "--no-build", "--scale", "center=" + count);
+        compose.up(count);
         return awaitCenters(count);
     }
 
     private static List<CenterContainer> awaitCenters(int count) {
-        List<CenterContainer> centers = containers("label=com.docker.compose.service=center").stream()
-                .map(id -> new CenterContainer(id, PROJECT + "_default"))
+        List<CenterContainer> centers = compose.containers("label=com.docker.compose.service=center").stream()
+                .map(CenterContainer::new)
                 .toList();
         assertThat(centers).hasSize(count);
         awaitOneCluster(centers);
@@ -345,30 +350,5 @@ class ContainerIT {
                         .map(CenterContainer::api)
                         .allMatch(center ->
                                 center.isReady() && center.get("/api/centers").size() == centers.size()));
-    }
-
-    /** All containers of the project that match. */
-    private static List<String> containers(String... filters) {
-        return docker(Stream.concat(
-                                Stream.of(
-                                        "ps",
-                                        "--all",
-                                        "--quiet",
-                                        "--filter",
-                                        "label=com.docker.compose.project=" + PROJECT),
-                                Stream.of(filters).flatMap(filter -> Stream.of("--filter", filter)))
-                        .toArray(String[]::new))
-                .lines()
-                .toList();
-    }
-
-    /** Runs Compose v2, or v1 where v2 is not installed. */
-    private static void compose(String... arguments) {
-        String program = "if docker compose version; then docker compose \"$@\"; else docker-compose \"$@\"; fi";
-        Answer answer = Answer.of(
-                SETTINGS,
-                Stream.concat(Stream.of("sh", "-c", program, "compose"), Stream.of(arguments))
-                        .toArray(String[]::new));
-        assertThat(answer.status()).as(answer.output()).isZero();
     }
 }
