@@ -10,17 +10,12 @@
     <version>0.1.0-SNAPSHOT</version>
     <name>Dispatch benchmark</name>
     <description>Compares Dispatch with Apache Pekko Cluster Sharding and the scheduled executor of Hazelcast</description>
-    <url>https://github.com/dispatch-cluster/dispatch</url>
     <licenses>
         <license>
             <name>Apache-2.0</name>
             <url>https://www.apache.org/licenses/LICENSE-2.0</url>
         </license>
     </licenses>
-    <scm>
-        <connection>scm:git:https://github.com/dispatch-cluster/dispatch.git</connection>
-        <url>https://github.com/dispatch-cluster/dispatch</url>
-    </scm>
 
     <properties>
         <java.version>17</java.version>
