@@ -1,4 +1,4 @@
-package dev.dispatch.registry;
+package dev.dispatch.bench.jmh;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.internal.serialization.Data;
