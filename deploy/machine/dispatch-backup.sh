@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs pg_dump with these arguments on the database that the settings of a center name. See docs/production.md
+# Runs pg_dump with these arguments on the database that the settings of a center name. See docs/center/production.md
 #
 # pg_dump refuses the parameters of the JDBC driver. Those for the address, the login and TLS become variables of libpq, which keeps
 # passwords off the command line; the others only tune the driver, and are left out.

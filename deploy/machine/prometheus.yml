@@ -1,4 +1,4 @@
-# Scrapes all three centers through WireGuard: /etc/prometheus/prometheus.yml. See docs/production.md
+# Scrapes all three centers through WireGuard: /etc/prometheus/prometheus.yml. See docs/center/production.md
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
