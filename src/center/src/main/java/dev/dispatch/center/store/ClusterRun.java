@@ -8,9 +8,8 @@ import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.StoreException;
-import dev.dispatch.engine.store.StoreFile;
+import dev.dispatch.engine.store.StoreTable;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -27,14 +26,11 @@ class ClusterRun {
     static final String MAP = "runs";
 
     private static final String PRESENT = "current";
-    private static final Duration ALIVE_INTERVAL = Duration.ofSeconds(1);
+
     private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(1);
 
     /** Bounds the store: of 100,000 mortals, some 900 end each second. */
     private static final int MAX_ENDED = 1_000_000;
-
-    /** A late save of a hero must find its end. */
-    static final Duration MIN_RETENTION = Duration.ofHours(1);
 
     private final IMap<String, Integer> numbers;
     private final Rosters rosters;
@@ -43,14 +39,14 @@ class ClusterRun {
     private final InstantSource clock;
     private final CenterProperties.Store settings;
     private final HeroDatabase database;
-    private final StoreFile file;
+
     private @Nullable Run run;
 
     /** All runs that the store had at the last heartbeat. */
     private List<Run> known = List.of();
 
     private boolean announced;
-    private long reportedAt = nanoTime() - ALIVE_INTERVAL.toNanos();
+
     private long cleanedAt = nanoTime();
 
     ClusterRun(
@@ -60,8 +56,7 @@ class ClusterRun {
             Kind<?> kind,
             InstantSource clusterClock,
             CenterProperties properties,
-            HeroDatabase database,
-            StoreFile file) {
+            HeroDatabase database) {
         this.numbers = hazelcast.getMap(MAP);
         this.rosters = rosters;
         this.centers = centers;
@@ -69,7 +64,6 @@ class ClusterRun {
         this.clock = clusterClock;
         this.settings = properties.store();
         this.database = database;
-        this.file = file;
     }
 
     /** A simulation has a time of its own. */
@@ -80,25 +74,20 @@ class ClusterRun {
     /**
      * The present run: that of the other centers, or a new one after a cold start.
      *
-     * @throws StartRefusedException if the store belongs to another cluster, has other rules, or is damaged
-     * @throws StoreException if the store does not answer
+     * @throws StoreException permanent if the store belongs to another cluster, has other rules, or is damaged
      */
     Run open() {
         if (run != null) {
             return run;
         }
-        try {
-            database.migrate();
-            // After a long outage of the store, its last sign of life is old although the cluster is up
-            Integer present = numberAtOtherCenters();
-            boolean resume = settings.afterOutage() == CenterProperties.AfterOutage.RESUME;
-            run = present != null
-                    ? join(present)
-                    : database.runs().open(clock::millis, kind, rosters.all().size(), resume, settings.acceptRules());
-            return run;
-        } catch (StoreException e) {
-            throw e.isPermanent() ? new StartRefusedException(String.valueOf(e.getMessage())) : e;
-        }
+        database.migrate();
+        // After a long outage of the store, its last sign of life is old although the cluster is up
+        Integer present = numberAtOtherCenters();
+        boolean resume = settings.afterOutage() == CenterProperties.AfterOutage.RESUME;
+        run = present != null
+                ? join(present)
+                : database.runs().open(clock::millis, kind, rosters.all().size(), resume, settings.acceptRules());
+        return run;
     }
 
     private Run join(int number) {
@@ -129,13 +118,8 @@ class ClusterRun {
         return numberAtOtherCenters() == null || !isOldest();
     }
 
-    /** Whether another center keeps the heroes when this one leaves. */
-    boolean othersStay() {
-        return !centers.heirs(centers.self().id()).isEmpty();
-    }
-
     /** Whether this is the oldest of the centers that stay, or of all if none stays. */
-    private boolean isOldest() {
+    boolean isOldest() {
         List<Instance> all = centers.all();
         return all.stream()
                 .filter(center -> center.state() == Instance.State.ACTIVE)
@@ -145,9 +129,9 @@ class ClusterRun {
                 .isPresent();
     }
 
-    /** Tells centers that start later which run they join. Possible only after the promotion: a map needs a data member. */
-    void announce() {
-        if (centers.self().state() == Instance.State.DRAINED) {
+    /** Tells centers that start later which run they join. Possible only with rosters: a map needs a data member. */
+    void announce(boolean hasRosters) {
+        if (!hasRosters) {
             announced = false; // the number is gone if all active centers are lost meanwhile
         } else if (!announced) {
             numbers.set(PRESENT, number());
@@ -155,24 +139,14 @@ class ClusterRun {
         }
     }
 
-    /** The store has failed, so somebody may have replaced it: the next heartbeat is due at once. */
-    void suspect() {
-        reportedAt = nanoTime() - ALIVE_INTERVAL.toNanos();
-    }
-
     /**
-     * Reports in the store that the cluster is alive, once a second. If this center was frozen while the others stopped and started
+     * Reports in the store that the cluster is alive. If this center was frozen while the others stopped and started
      * again, it continues in their run. If the tables or the run are gone, it creates them again.
-     *
-     * @return whether a second had passed
      */
-    boolean heartbeat() {
+    void heartbeat() {
         Run present = open();
         long time = nanoTime();
-        if (time - reportedAt < ALIVE_INTERVAL.toNanos()) {
-            return false;
-        }
-        file.reopenIfReplaced(isOldest());
+
         database.migrate();
         List<Run> all = database.runs().all();
         if (all.stream().noneMatch(present::isSame)) {
@@ -191,11 +165,9 @@ class ClusterRun {
         // Before the announcement, this may still be a lite member, which cannot know the states of the others
         if (announced && isOldest() && time - cleanedAt >= CLEANUP_INTERVAL.toNanos()) {
             long now = clock.millis();
-            database.deleteEnded(now - settings.retention().toMillis(), MAX_ENDED, now - MIN_RETENTION.toMillis());
+            database.deleteEnded(now - settings.retention().toMillis(), MAX_ENDED, now - StoreTable.ENDS_MILLIS);
             cleanedAt = time;
         }
-        reportedAt = time;
-        return true;
     }
 
     /** Adds the runs that are missing, but only to an empty store or an older copy of the present one. */

@@ -6,57 +6,50 @@ import dev.dispatch.center.replay.StateType;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.Database;
 import dev.dispatch.engine.store.Dialect;
+import dev.dispatch.engine.store.RosterId;
+import dev.dispatch.engine.store.Row;
+import dev.dispatch.engine.store.Schema;
 import dev.dispatch.engine.store.StoreException;
+import dev.dispatch.engine.store.StoreTable;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * The heroes in the store. Several centers may use the same database at once. Times are in milliseconds of the cluster's clock.
  * Every method can throw a {@link StoreException}.
  */
 class HeroDatabase extends Database {
-    /** Older ends are not loaded: no late command or merge needs them. */
-    private static final long LOADED_ENDS_MILLIS = 3_600_000;
+    /** The kind in a {@link RosterId}: a center has only one. */
+    static final String KIND = "";
 
-    /** Bounds how long other centers wait to write. */
-    private static final int SAVE_SIZE = 20_000;
+    /** Bounds how long other centers wait to write, and the memory of one save to some 4 MB. */
+    static final int SAVE_SIZE = 20_000;
 
-    /** If the database rejects more heroes than this before it accepts any, it has failed as a whole. */
-    static final int MAX_REJECTED = 1_000;
+    private static final Schema SCHEMA = new Schema("migration", "flyway_schema_history", List.of("heroes"));
 
     /** Bounds the memory for one answer, which a driver may hold as a whole. */
     private static final int LOAD_SIZE = 5_000;
 
     private static final int DELETE_SIZE = 100_000;
 
-    /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
-    private static final long POSITIONS_PER_MILLI = 1_000;
-
-    private static final Logger log = LoggerFactory.getLogger(HeroDatabase.class);
-
-    private record Row(int roster, WorkerSnapshot hero) {}
-
     /** A hero with the number of the run in which it was stored. */
     record Stored(int run, WorkerSnapshot hero) {}
 
+    private final String cluster;
     private final StateType<?> states;
     private final HeroRows table;
     private final RunTable runs;
 
     HeroDatabase(DataSource dataSource, Dialect dialect, String place, String cluster, Kind<?> kind) {
-        super(dataSource, dialect, place, cluster);
+        super(dataSource, dialect, place);
+        this.cluster = cluster;
         this.states = kind.states();
         this.table = new HeroRows(states.type());
         this.runs = new RunTable(this, kind);
@@ -67,65 +60,54 @@ class HeroDatabase extends Database {
     }
 
     /**
-     * Saves the states of heroes, 20,000 in a transaction. A row is replaced only if it {@link WorkerSnapshot#yieldsTo yields to} the new
-     * state, so late and repeated calls are harmless.
+     * Creates or upgrades the tables.
      *
-     * @return the heroes that the database rejects, such as because of a constraint or a trigger, with the reasons; all others are saved
-     * @throws StoreException if the store fails as a whole, or rejects more than {@link #MAX_REJECTED} heroes and accepts none
+     * @throws StoreException permanent if the file is not a database or damaged, of another program, of another cluster or of a later version
+     *     of Dispatch, or if it cannot be used for another lasting reason; nothing is changed then
      */
-    Map<WorkerSnapshot, String> save(int run, Map<Integer, List<WorkerSnapshot>> byRoster) {
-        List<Row> rows = new ArrayList<>();
-        // In the order of the primary key, which is the fastest, and keeps two centers from waiting for each other
-        new TreeMap<>(byRoster).forEach((roster, heroes) -> {
-            Map<String, WorkerSnapshot> latest = new TreeMap<>();
-            heroes.forEach(hero -> latest.merge(hero.name(), hero, (old, other) -> old.yieldsTo(other) ? other : old));
-            latest.values().forEach(hero -> rows.add(new Row(roster, hero)));
-        });
-        Map<WorkerSnapshot, String> rejected = new HashMap<>();
-        boolean saved = false;
-        for (int from = 0; from < rows.size(); from += SAVE_SIZE) {
-            saved = save(run, rows.subList(from, Math.min(from + SAVE_SIZE, rows.size())), saved, rejected);
-        }
-        return rejected;
-    }
-
-    /** If the database rejects rows, this finds them by bisection. Returns whether any row is saved, now or {@code before}. */
-    private boolean save(int run, List<Row> rows, boolean before, Map<WorkerSnapshot, String> rejected) {
-        try {
-            write(run, rows);
-            return true;
-        } catch (StoreException e) {
-            String reason = rejection(e);
-            if (reason == null || (!before && rejected.size() >= MAX_REJECTED)) {
-                throw e;
-            }
-            if (rows.size() > 1) {
-                // Not the first and the second half, so that the first rows that are tried alone come from everywhere
-                return save(run, everySecond(rows, 1), save(run, everySecond(rows, 0), before, rejected), rejected);
-            }
-            if (rejected.isEmpty()) {
-                write(run, List.of()); // fails if the reason is no row, such as a missing table
-            }
-            rejected.put(rows.get(0).hero(), reason);
-            return before;
+    void migrate() {
+        if (!read(this::isReady)) {
+            requireSound(null);
+            SCHEMA.upgrade(this, jdbc -> SCHEMA.version(this, jdbc));
+            write(jdbc -> jdbc.update("INSERT INTO cluster (id, name) VALUES (1, ?) ON CONFLICT DO NOTHING", cluster));
+            read(this::isReady);
         }
     }
 
-    private static List<Row> everySecond(List<Row> rows, int first) {
-        return IntStream.range(0, rows.size())
-                .filter(index -> index % 2 == first)
-                .mapToObj(rows::get)
-                .toList();
+    /** Whether the tables are up to date. Refuses tables that are not this cluster's. */
+    private boolean isReady(JdbcTemplate jdbc) {
+        List<String> tables = tables(jdbc);
+        if (tables.isEmpty()) {
+            return false;
+        }
+        if (!tables.contains(SCHEMA.history())) {
+            throw refusal("has the tables of another program;");
+        }
+        int version = SCHEMA.version(this, jdbc);
+        // Without an owner, another center is still creating the tables
+        List<String> owner = version == 0 ? List.of() : jdbc.queryForList("SELECT name FROM cluster", String.class);
+        if (!owner.isEmpty() && !owner.contains(cluster)) {
+            throw refusal(
+                    "belongs to the cluster %s, and DISPATCH_CLUSTER_NAME is %s;".formatted(owner.get(0), cluster));
+        }
+        return !owner.isEmpty() && version == SCHEMA.latest();
     }
 
-    private void write(int run, List<Row> rows) {
-        List<@Nullable Object[]> columns = rows.stream()
-                .map(row -> table.row(row.roster(), run, row.hero()))
-                .toList();
-        write(jdbc -> {
-            dialect.save(jdbc, table, columns);
-            return columns;
-        });
+    /**
+     * A later hero of the name replaces a row, and so does a state of the same hero that is not older. An end by fall or termination is final.
+     * One of unknown cause is not: the hero can live in the other half of a split.
+     */
+    @Override
+    protected boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+        return next.enlistedAt() == old.enlistedAt()
+                ? old.cause() == null && (!next.lives() || old.turns() <= next.turns())
+                : next.enlistedAt() > old.enlistedAt();
+    }
+
+    /** Saves heroes as they are in a run, and returns those that the database rejects, with the reasons. */
+    Map<Row, String> save(int run, Map<RosterId, List<WorkerSnapshot>> heroes) {
+        return save(
+                heroes, SAVE_SIZE, table.upsert, row -> table.row(row.roster().key(), run, row.worker()));
     }
 
     /**
@@ -139,7 +121,7 @@ class HeroDatabase extends Database {
         Map<Integer, List<WorkerSnapshot>> living = heroes.stream()
                 .filter(stored -> stored.hero().lives())
                 .collect(Collectors.groupingBy(Stored::run, Collectors.mapping(Stored::hero, Collectors.toList())));
-        HeroRoster loaded = HeroRoster.stored(states, now * POSITIONS_PER_MILLI);
+        HeroRoster loaded = HeroRoster.stored(states, now * StoreTable.POSITIONS_PER_MILLI);
         heroes.stream()
                 .map(Stored::hero)
                 .filter(hero -> !hero.lives())
@@ -174,7 +156,7 @@ class HeroDatabase extends Database {
                     (row, index) -> new Stored(row.getInt(3), table.read(row)),
                     roster,
                     last,
-                    now - LOADED_ENDS_MILLIS,
+                    now - StoreTable.ENDS_MILLIS,
                     now,
                     LOAD_SIZE)));
         } while (heroes.size() == before + LOAD_SIZE);
@@ -216,30 +198,22 @@ class HeroDatabase extends Database {
      * @param recent heroes that ended since then are always kept
      */
     void deleteEnded(long before, int kept, long recent) {
-        try {
-            write(jdbc -> {
-                long surplus = jdbc
-                        .queryForList(
-                                "SELECT ended_at FROM heroes WHERE ended_at IS NOT NULL ORDER BY ended_at DESC LIMIT 1 OFFSET ?",
-                                Long.class,
-                                kept)
-                        .stream()
-                        .findFirst()
-                        .orElse(0L);
-                long limit = Math.max(before, Math.min(surplus, recent));
-                return jdbc.update(
-                        "DELETE FROM heroes WHERE (roster, name) IN "
-                                + "(SELECT roster, name FROM heroes WHERE ended_at < ? LIMIT ?) AND ended_at < ?",
-                        limit,
-                        DELETE_SIZE,
-                        limit);
-            });
-        } catch (StoreException e) {
-            String reason = rejection(e);
-            if (reason == null) {
-                throw e;
-            }
-            log.warn("{} keeps heroes that ended long ago ({}); retrying later", place, reason);
-        }
+        cleanUp(jdbc -> {
+            long surplus = jdbc
+                    .queryForList(
+                            "SELECT ended_at FROM heroes WHERE ended_at IS NOT NULL ORDER BY ended_at DESC LIMIT 1 OFFSET ?",
+                            Long.class,
+                            kept)
+                    .stream()
+                    .findFirst()
+                    .orElse(0L);
+            long limit = Math.max(before, Math.min(surplus, recent));
+            return jdbc.update(
+                    "DELETE FROM heroes WHERE (roster, name) IN "
+                            + "(SELECT roster, name FROM heroes WHERE ended_at < ? LIMIT ?) AND ended_at < ?",
+                    limit,
+                    DELETE_SIZE,
+                    limit);
+        });
     }
 }

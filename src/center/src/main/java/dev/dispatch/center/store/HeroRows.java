@@ -2,50 +2,38 @@ package dev.dispatch.center.store;
 
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.Dialect;
+import dev.dispatch.engine.store.Upsert;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of {@code heroes}: the columns that every worker has, and then those of its state. */
-final class HeroRows implements Dialect.Upsert {
+final class HeroRows {
     private static final List<String> COLUMNS =
             List.of("roster", "name", "run", "enlisted_at", "turns", "next_turn_at", "ended_at", "ended_by");
     private static final String UNKNOWN = "UNKNOWN";
 
     private final RecordColumns state;
-    private final List<String> columns;
+
+    /** Replaces rows as {@link HeroDatabase#replaces} says. */
+    final Upsert upsert;
 
     /** Selects all columns of {@link #read}. */
     final String select;
 
     HeroRows(Class<? extends Record> state) {
         this.state = new RecordColumns(state);
-        this.columns =
+        List<String> columns =
                 Stream.concat(COLUMNS.stream(), this.state.names().stream()).toList();
+        this.upsert = new Upsert(
+                "heroes",
+                columns,
+                2,
+                "coalesce(old.ended_by, 'UNKNOWN') = 'UNKNOWN' AND (excluded.ended_at IS NOT NULL OR excluded.turns >= old.turns)");
         this.select = "SELECT " + String.join(", ", columns) + " FROM heroes ";
-    }
-
-    @Override
-    public List<String> columns() {
-        return columns;
-    }
-
-    /** Replaces rows as {@link WorkerSnapshot#yieldsTo} says. */
-    @Override
-    public String sql(String source, List<String> parameters) {
-        String changes = columns.stream()
-                .skip(2) // the key
-                .map(column -> column + " = excluded." + column)
-                .collect(Collectors.joining(", "));
-        return """
-                INSERT INTO heroes AS old (%s) %s (%s) ON CONFLICT (roster, name) DO UPDATE SET %s \
-                WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at \
-                AND coalesce(old.ended_by, 'UNKNOWN') = 'UNKNOWN' AND (excluded.ended_at IS NOT NULL OR excluded.turns >= old.turns)""".formatted(String.join(", ", columns), source, String.join(", ", parameters), changes);
     }
 
     @Nullable

@@ -1,15 +1,18 @@
 package dev.dispatch.center.store;
 
 import com.hazelcast.config.MapConfig;
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.StoreStatus;
+import io.micrometer.core.instrument.MeterRegistry;
+import javax.sql.DataSource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
 @Configuration(proxyBeanMethods = false)
 class HeroStoreConfiguration {
@@ -20,17 +23,22 @@ class HeroStoreConfiguration {
 
     /** Not used without a store: beans are fixed when the jar is built, and only the settings say whether there is one. */
     @Bean
-    HikariDataSource storeConnections(DispatchProperties properties) {
+    DataSource storeConnections(DispatchProperties properties) {
         if (properties.store().url() != null) {
             AnonymousTimeZone.hideDefault();
         }
         return StoreLocation.of(properties)
-                .map(location -> StoreConfiguration.connect(location, properties.store()))
-                .orElseGet(HikariDataSource::new);
+                .<DataSource>map(location -> Connections.to(location, properties.store()))
+                .orElseGet(SimpleDriverDataSource::new);
     }
 
     @Bean
-    HeroDatabase heroDatabase(HikariDataSource storeConnections, DispatchProperties properties, Kind<?> kind) {
+    StoreStatus storeStatus(MeterRegistry registry) {
+        return new StoreStatus(registry);
+    }
+
+    @Bean
+    HeroDatabase heroDatabase(DataSource storeConnections, DispatchProperties properties, Kind<?> kind) {
         return new HeroDatabase(
                 storeConnections,
                 properties.store().url() != null ? Dialect.POSTGRESQL : Dialect.SQLITE,

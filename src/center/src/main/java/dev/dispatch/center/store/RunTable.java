@@ -38,7 +38,7 @@ final class RunTable {
      * @throws StoreException permanent if the rules differ and are not accepted, if the number of rosters differs, or if the file is damaged
      */
     Run open(LongSupplier clock, Kind<?> kind, int partitions, boolean resume, boolean acceptRules) {
-        database.requireSound();
+        database.requireSound(null);
         return database.write(jdbc -> {
             // Other centers that open a run wait here for the end of this transaction
             jdbc.update("UPDATE cluster SET name = name");

@@ -23,7 +23,6 @@ import org.springframework.context.annotation.ComponentScan.Filter;
             "dev.dispatch.center.registry",
             "dev.dispatch.center.store",
             "dev.dispatch.center.patrol",
-            "dev.dispatch.engine.store",
             "dev.dispatch.center.feed",
             "dev.dispatch.center.history",
             "dev.dispatch.center.superhero"

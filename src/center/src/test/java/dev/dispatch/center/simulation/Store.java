@@ -6,6 +6,7 @@ import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Schedule.StoreSettings;
 import dev.dispatch.center.store.SimulatedStore;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.StoreException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -15,6 +16,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
 
 /** The store of all centers, whose transactions can be slow, late, lost or repeated. The product's classes use it; see {@link SimulatedStore}. */
 final class Store {
@@ -24,8 +27,6 @@ final class Store {
     private static final long ALIVE_INTERVAL = 3_000;
 
     private static final long TIMEOUT = 10_000;
-    private static final long MIN_BACK_OFF = 500;
-    private static final long MAX_BACK_OFF = 10_000;
 
     /** One in so many transactions is slow although the store works. */
     private static final int SLOW = 1_000;
@@ -46,9 +47,7 @@ final class Store {
         NORMAL
     }
 
-    private static final class Failure extends RuntimeException {
-        private static final long serialVersionUID = 1;
-    }
+    private static final String FAILURE = "The simulated store has failed";
 
     private final Simulation simulation;
     private final Schedule.Settings settings;
@@ -73,7 +72,6 @@ final class Store {
         private final SimulatedCenter center;
         private final SimulatedStore.Center store;
         private long aliveAt = -ALIVE_INTERVAL;
-        private long backOff;
 
         /** Whether the next transaction begins a run, as this center has found none. */
         private boolean begins;
@@ -87,30 +85,35 @@ final class Store {
                     simulation.clients.registry(center),
                     () -> Instant.ofEpochMilli(simulation.clusterTime(center)),
                     settings.rules(),
-                    simulation.clients.properties,
-                    options.resumes());
+                    options.resumes(),
+                    this::failed);
         }
 
-        /** As {@code StoreLifecycle} does. */
         void work() {
-            long delay = INTERVAL;
-            try {
-                if (simulation.now() - aliveAt >= ALIVE_INTERVAL) {
-                    store.beat();
-                    aliveAt = simulation.now();
-                }
-                store.loadAndSave();
-                backOff = 0;
-            } catch (Failure | CompletionException e) {
-                if (e instanceof CompletionException && !(e.getCause() instanceof TimeoutException)) {
-                    throw e;
-                }
-                failedAt = Math.max(failedAt, simulation.now());
-                aliveAt = -ALIVE_INTERVAL;
-                backOff = backOff == 0 ? MIN_BACK_OFF : Math.min(MAX_BACK_OFF, 2 * backOff);
-                delay = healed ? INTERVAL : backOff;
+            if (simulation.now() - aliveAt >= ALIVE_INTERVAL) {
+                store.beat();
+                aliveAt = simulation.now();
             }
-            start(delay);
+            long pause = store.loadAndSave();
+            String failure = store.failure();
+            if (failure != null) {
+                Assert.state(failure.equals(FAILURE), failure);
+                failed();
+            }
+            start(healed ? Math.min(pause, INTERVAL) : pause);
+        }
+
+        /** Only timeouts are expected. All else ends the task, such as when its center has crashed. */
+        private void failed(Throwable failure) {
+            if (!(failure instanceof CompletionException && failure.getCause() instanceof TimeoutException)) {
+                ReflectionUtils.rethrowRuntimeException(failure);
+            }
+            failed();
+        }
+
+        private void failed() {
+            failedAt = Math.max(failedAt, simulation.now());
+            aliveAt = -ALIVE_INTERVAL;
         }
 
         void start(long delay) {
@@ -157,7 +160,7 @@ final class Store {
             } else if (outcome == Outcome.REPEATED) {
                 var unused = commit(transaction, heroes);
             }
-            throw new Failure();
+            throw new StoreException(FAILURE, false);
         }
 
         private <T> T commit(Supplier<T> transaction, Map<Integer, List<WorkerSnapshot>> heroes) {
@@ -175,7 +178,7 @@ final class Store {
             simulation.invariants.disturb(simulation.now());
             simulation.threads.sleep(1 + random.nextInt(500));
             if (outcome() == Outcome.LOST) {
-                throw new Failure();
+                throw new StoreException(FAILURE, false);
             }
             HeroRoster loaded = transaction.get();
             invariants.read(partition, loaded);

@@ -5,11 +5,11 @@ import static dev.dispatch.testing.PostgresqlServer.PASSWORD;
 import static dev.dispatch.testing.PostgresqlServer.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.process.Answer;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
@@ -111,7 +111,7 @@ class BackupScriptTests {
                 "--single-transaction",
                 file));
 
-        try (HikariDataSource pool = StoreConfiguration.postgresql(url, USER, PASSWORD)) {
+        try (Connections pool = Connections.postgresql(url, USER, PASSWORD)) {
             assertThat(heroes(pool).find(0, "Batman")).contains(BATMAN);
             assertThat(new JdbcTemplate(pool).queryForObject("SELECT to_regclass('public.recipes')", String.class))
                     .isNull();
@@ -142,15 +142,16 @@ class BackupScriptTests {
     }
 
     private static void saveBatman(String url) {
-        try (HikariDataSource pool = StoreConfiguration.postgresql(url, USER, PASSWORD)) {
+        try (Connections pool = Connections.postgresql(url, USER, PASSWORD)) {
             HeroDatabase database = heroes(pool);
             database.migrate();
             int run = database.runs().open(() -> 1, RULES, 1, true, false).number();
-            assertThat(database.save(run, Map.of(0, List.of(BATMAN)))).isEmpty();
+            assertThat(database.save(run, Map.of(new RosterId(HeroDatabase.KIND, 0), List.of(BATMAN))))
+                    .isEmpty();
         }
     }
 
-    private static HeroDatabase heroes(HikariDataSource pool) {
+    private static HeroDatabase heroes(Connections pool) {
         return new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.center.registry.NameTakenException;
@@ -13,8 +12,8 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
 import dev.dispatch.engine.store.StoreStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -151,7 +150,7 @@ class ColdStartTests {
         awaitInFile(201);
 
         Path other = Path.of(file + ".other");
-        try (HikariDataSource connections = StoreConfiguration.sqlite(other)) {
+        try (Connections connections = Connections.sqlite(other)) {
             new HeroDatabase(connections, Dialect.SQLITE, other.toString(), "other", RULES).migrate();
         }
         replaceFileBy(other);

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
@@ -19,6 +19,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,7 +57,7 @@ class FileFaultTests {
     @Test
     void changesAreSavedWhenTheFileCanBeWrittenAgain() throws IOException, SQLException {
         TestCenter gotham = cluster.start("Gotham");
-        waitShortlyForOthers(gotham.bean(HikariDataSource.class));
+        waitShortlyForOthers(gotham.bean(Connections.class));
         assertThat(gotham.registry().count()).isZero();
         cluster.beat();
         gotham.enlist("Batman");
@@ -94,9 +95,11 @@ class FileFaultTests {
         assertThat(file).hasBinaryContent(before);
     }
 
-    private static void waitShortlyForOthers(HikariDataSource connections) {
-        ((SQLiteDataSource) connections.getDataSource()).getConfig().setBusyTimeout(500);
-        connections.getHikariPoolMXBean().softEvictConnections();
+    private static void waitShortlyForOthers(Connections connections) {
+        ((SQLiteDataSource) Objects.requireNonNull(connections.getTargetDataSource()))
+                .getConfig()
+                .setBusyTimeout(500);
+        connections.evict();
     }
 
     private static Path fillDisk() throws IOException {

@@ -6,14 +6,15 @@ import static dev.dispatch.center.superhero.Superhero.Activity.RESTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.store.HeroDatabase.Stored;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.RosterId;
+import dev.dispatch.engine.store.Row;
 import dev.dispatch.engine.store.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
 /** On SQLite and on a real PostgreSQL. */
 @ParameterizedClass
@@ -61,9 +63,9 @@ class HeroDatabaseTests {
     /** All tests of a dialect share a database, except those that change its tables. */
     private static final Map<Dialect, String> SHARED = new EnumMap<>(Dialect.class);
 
-    private final List<HikariDataSource> pools = new ArrayList<>();
+    private final List<Connections> pools = new ArrayList<>();
     private String url = "";
-    private HeroDatabase database = new HeroDatabase(new HikariDataSource(), dialect, "", "", RULES);
+    private HeroDatabase database = new HeroDatabase(new SimpleDriverDataSource(), dialect, "", "", RULES);
 
     @BeforeEach
     void open() {
@@ -89,14 +91,14 @@ class HeroDatabaseTests {
 
     @AfterEach
     void close() {
-        pools.forEach(HikariDataSource::close);
+        pools.forEach(Connections::close);
     }
 
     /** Another center, which has connections of its own. */
     private HeroDatabase center(String cluster) {
-        HikariDataSource pool = dialect == Dialect.SQLITE
-                ? StoreConfiguration.sqlite(Path.of(url))
-                : StoreConfiguration.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+        Connections pool = dialect == Dialect.SQLITE
+                ? Connections.sqlite(Path.of(url))
+                : Connections.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
         pools.add(pool);
         return new HeroDatabase(pool, dialect, "the store", cluster, RULES);
     }
@@ -130,7 +132,10 @@ class HeroDatabaseTests {
     }
 
     private void save(int run, List<WorkerSnapshot> heroes) {
-        database.save(run, heroes.stream().collect(Collectors.groupingBy(hero -> roster(hero.name()))));
+        database.save(
+                run,
+                heroes.stream()
+                        .collect(Collectors.groupingBy(hero -> new RosterId(HeroDatabase.KIND, roster(hero.name())))));
     }
 
     private Map<String, WorkerSnapshot> load(long now) {
@@ -197,10 +202,13 @@ class HeroDatabaseTests {
         WorkerSnapshot sameAsBatman = hero("Zoë", NOW, 6_001);
         heroes.addAll(250, List.of(sameAsRobin, sameAsBatman));
 
-        assertThat(database.save(1, Map.of(0, heroes))).containsOnlyKeys(sameAsRobin, sameAsBatman);
+        assertThat(database.save(1, Map.of(new RosterId(HeroDatabase.KIND, 0), heroes))
+                        .keySet())
+                .extracting(Row::worker)
+                .containsOnly(sameAsRobin, sameAsBatman);
         assertThat(load(0)).hasSize(5_102).containsKeys("Hero 0", "Hero 249", "Hero 250", "Hero 5099");
 
-        List<WorkerSnapshot> namesakes = IntStream.rangeClosed(0, HeroDatabase.MAX_REJECTED)
+        List<WorkerSnapshot> namesakes = IntStream.rangeClosed(0, 1_000)
                 .mapToObj(index -> hero("Robin " + index, NOW, 6_000))
                 .toList();
         assertThatThrownBy(() -> save(1, namesakes)).as("rejects all").isInstanceOf(StoreException.class);
@@ -209,7 +217,7 @@ class HeroDatabaseTests {
     }
 
     @Test
-    void rowIsReplacedOnlyIfItYields() {
+    void statementReplacesTheSameRowsAsTheCode() {
         Cause[] causes = {Cause.FALLEN, Cause.TERMINATED, null};
         Random random = new Random(18);
         Map<String, WorkerSnapshot> states = new TreeMap<>();
@@ -226,7 +234,7 @@ class HeroDatabaseTests {
             save(batch, heroes);
             for (WorkerSnapshot hero : heroes) {
                 WorkerSnapshot old = states.get(hero.name());
-                if (old == null || old.yieldsTo(hero)) {
+                if (old == null || database.replaces(old, hero)) {
                     states.put(hero.name(), hero);
                     runs.put(hero.name(), batch);
                 }
@@ -309,7 +317,7 @@ class HeroDatabaseTests {
                 .isEqualTo(NOW);
     }
 
-    private boolean isLocked(HikariDataSource other) {
+    private boolean isLocked(Connections other) {
         List<String> lock = dialect == Dialect.SQLITE
                 ? List.of("PRAGMA busy_timeout = 0", "BEGIN IMMEDIATE")
                 : List.of("SET lock_timeout = '1ms'", "BEGIN", "UPDATE cluster SET name = name");
@@ -348,7 +356,7 @@ class HeroDatabaseTests {
                     heroes.add(hero("Hero " + index, NOW, turns));
                 }
                 Collections.shuffle(heroes, new Random(turns));
-                center.save(1, Map.of(0, heroes));
+                center.save(1, Map.of(new RosterId(HeroDatabase.KIND, 0), heroes));
             }
             return center;
         });

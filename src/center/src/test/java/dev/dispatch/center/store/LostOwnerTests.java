@@ -19,7 +19,6 @@ import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterCommand.Terminate;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.WorkerRosters;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -92,6 +91,8 @@ class LostOwnerTests {
 
     /** Does not wait for the backup. */
     private static void runAtOwner(Rosters rosters, String name, RosterCommand<Integer> command) {
-        var unused = WorkerRosters.await(rosters.submit(Set.of(rosters.key(name)), command));
+        var unused = rosters.submit(Set.of(rosters.key(name)), command)
+                .toCompletableFuture()
+                .join();
     }
 }

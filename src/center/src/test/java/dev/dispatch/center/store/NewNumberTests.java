@@ -2,15 +2,15 @@ package dev.dispatch.center.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.StateType;
 import dev.dispatch.center.superhero.Superhero.Activity;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.RosterId;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,7 +56,7 @@ class NewNumberTests {
     @Test
     void numberIsKeptByCopiesMergesAndTheStore(@TempDir Path folder) {
         Rules rules = new Rules(Duration.ofSeconds(4), 0.25, 0.5, 40, 40);
-        try (HikariDataSource pool = StoreConfiguration.sqlite(folder.resolve("heroes.db"))) {
+        try (Connections pool = Connections.sqlite(folder.resolve("heroes.db"))) {
             HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "the store", "dispatch", rules);
             database.migrate();
             // the migration
@@ -68,7 +68,11 @@ class NewNumberTests {
             HeroRoster other = HeroRoster.of(Rescuer.TYPE, roster.snapshot(), roster.extras());
             other.replay(12_000, 0, rules);
 
-            database.save(run.number(), Map.of(0, Roster.merge(roster, other).living()));
+            database.save(
+                    run.number(),
+                    Map.of(
+                            new RosterId(HeroDatabase.KIND, 0),
+                            Roster.merge(roster, other).living()));
             database.runs().alive(run.number(), 16_000);
             HeroRoster loaded = database.load(0, 16_000, true);
 

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.RosterId;
+import dev.dispatch.engine.store.Row;
 import dev.dispatch.engine.store.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
@@ -18,6 +19,7 @@ import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SimpleTimeZone;
 import java.util.TimeZone;
 import java.util.concurrent.Callable;
@@ -39,11 +41,11 @@ class PostgresqlTests {
 
     private final PostgresqlServer server = PostgresqlServer.shared();
 
-    private static HikariDataSource connect(String url) {
-        return StoreConfiguration.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+    private static Connections connect(String url) {
+        return Connections.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
     }
 
-    private static HeroDatabase migrated(HikariDataSource pool) {
+    private static HeroDatabase migrated(Connections pool) {
         HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
         database.migrate();
         return database;
@@ -51,7 +53,7 @@ class PostgresqlTests {
 
     @Test
     void databaseThatLacksCharactersIsRefused() {
-        try (HikariDataSource pool = connect(server.createDatabase("LATIN1"))) {
+        try (Connections pool = connect(server.createDatabase("LATIN1"))) {
             assertThatThrownBy(() -> migrated(pool))
                     .isInstanceOf(StoreException.class)
                     .hasMessage("the store has the encoding LATIN1, which lacks characters of names; "
@@ -63,7 +65,7 @@ class PostgresqlTests {
     @ParameterizedTest
     @CsvSource({"SQL_ASCII, ''", "UTF8, ?preferQueryMode=simple"})
     void heroIsSavedWithAllCharacters(String encoding, String parameters) {
-        try (HikariDataSource pool = connect(server.createDatabase(encoding) + parameters)) {
+        try (Connections pool = connect(server.createDatabase(encoding) + parameters)) {
             HeroDatabase database = migrated(pool);
 
             assertThat(save(database)).isEmpty();
@@ -74,9 +76,13 @@ class PostgresqlTests {
     @Test
     void heroThatAnotherTableRefersToIsKept() {
         String url = server.createDatabase();
-        try (HikariDataSource pool = connect(url)) {
+        try (Connections pool = connect(url)) {
             HeroDatabase database = migrated(pool);
-            database.save(1, Map.of(0, List.of(new WorkerSnapshot("Robin", RULES.initial(), 1, 0, 4_001, 9, null))));
+            database.save(
+                    1,
+                    Map.of(
+                            new RosterId(HeroDatabase.KIND, 0),
+                            List.of(new WorkerSnapshot("Robin", RULES.initial(), 1, 0, 4_001, 9, null))));
             PostgresqlServer.execute(
                     url,
                     "CREATE TABLE medals AS SELECT roster, name FROM heroes; "
@@ -91,12 +97,12 @@ class PostgresqlTests {
     @Test
     void savingGoesOnWhenTheServerAcceptsWritesAgain() {
         String url = server.createDatabase();
-        try (HikariDataSource pool = connect(url)) {
+        try (Connections pool = connect(url)) {
             HeroDatabase database = migrated(pool);
             String change = "ALTER DATABASE %s %s default_transaction_read_only";
             String name = url.substring(url.lastIndexOf('/') + 1);
             PostgresqlServer.execute(server.url("postgres"), change.formatted(name, "SET") + " = on");
-            pool.getHikariPoolMXBean().softEvictConnections();
+            pool.evict();
             assertThatThrownBy(() -> save(database)).hasMessageContaining("read-only");
             PostgresqlServer.execute(server.url("postgres"), change.formatted(name, "RESET"));
 
@@ -104,15 +110,15 @@ class PostgresqlTests {
         }
     }
 
-    private static Map<WorkerSnapshot, String> save(HeroDatabase database) {
-        return database.save(1, Map.of(0, List.of(MIA)));
+    private static Map<Row, String> save(HeroDatabase database) {
+        return database.save(1, Map.of(new RosterId(HeroDatabase.KIND, 0), List.of(MIA)));
     }
 
     @Test
     void poolerCanGiveEachTransactionAnotherSession() throws Exception {
         String url = server.pool(server.createDatabase());
         ExecutorService threads = Executors.newFixedThreadPool(4);
-        try (HikariDataSource pool = connect(url)) {
+        try (Connections pool = connect(url)) {
             HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
             await().ignoreExceptions().untilAsserted(database::migrate);
             Callable<Boolean> saveAndFind = () ->
@@ -136,7 +142,7 @@ class PostgresqlTests {
                 "dispatch.store.url=" + url,
                 "dispatch.store.username=" + PostgresqlServer.USER,
                 "dispatch.store.password=" + PostgresqlServer.PASSWORD);
-        try (HikariDataSource pool = new HeroStoreConfiguration().storeConnections(settings)) {
+        try (Connections pool = (Connections) new HeroStoreConfiguration().storeConnections(settings)) {
             assertThat(save(migrated(pool))).isEmpty();
             assertThat(ZoneId.systemDefault()).isEqualTo(systemZone);
         } finally {
@@ -147,13 +153,13 @@ class PostgresqlTests {
     @Test
     void parametersOfTheUrlOverrideDefaults() {
         String url = "jdbc:postgresql://host/heroes";
-        try (HikariDataSource defaults = StoreConfiguration.postgresql(url, null, null);
-                HikariDataSource parameters = StoreConfiguration.postgresql(
+        try (Connections defaults = Connections.postgresql(url, null, null);
+                Connections parameters = Connections.postgresql(
                         url
                                 + "?socketTimeout=7&ApplicationName=gotham&sslmode=require&user=robin&password=a%26b&unknown=1",
                         null,
                         null);
-                HikariDataSource settings = StoreConfiguration.postgresql(
+                Connections settings = Connections.postgresql(
                         url + "?socketTimeout=7&user=robin&password=wrong", "batman", "sesame")) {
             assertThat(driver(defaults))
                     .returns(30, PGSimpleDataSource::getSocketTimeout)
@@ -171,8 +177,8 @@ class PostgresqlTests {
         }
     }
 
-    private static PGSimpleDataSource driver(HikariDataSource pool) {
-        return (PGSimpleDataSource) pool.getDataSource();
+    private static PGSimpleDataSource driver(Connections pool) {
+        return (PGSimpleDataSource) Objects.requireNonNull(pool.getTargetDataSource());
     }
 
     @ParameterizedTest
@@ -185,7 +191,7 @@ class PostgresqlTests {
             })
     @ExtendWith(OutputCaptureExtension.class)
     void malformedUrlIsRefusedWithoutItsPassword(String url, CapturedOutput output) {
-        assertThatThrownBy(() -> StoreConfiguration.postgresql(url, null, null))
+        assertThatThrownBy(() -> Connections.postgresql(url, null, null))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageStartingWith("DISPATCH_STORE_URL=***: ")
                 .message()

@@ -4,11 +4,11 @@ import static dev.dispatch.center.replay.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
+import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.engine.store.StoreException;
 import dev.dispatch.testing.Mount;
 import java.io.IOException;
@@ -41,14 +41,14 @@ class RefusedFileTests {
     @BeforeAll
     static void create(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("heroes.db");
-        try (HikariDataSource pool = StoreConfiguration.sqlite(file)) {
+        try (Connections pool = Connections.sqlite(file)) {
             HeroDatabase database = database(pool, file);
             database.migrate();
             database.runs().open(() -> 0, RULES, 1, true, false);
             List<WorkerSnapshot> heroes = IntStream.range(0, 5_000)
                     .mapToObj(i -> RULES.newcomer("Hero " + i, 0))
                     .toList();
-            database.save(1, Map.of(0, heroes));
+            database.save(1, Map.of(new RosterId(HeroDatabase.KIND, 0), heroes));
         }
         content = Files.readAllBytes(file);
     }
@@ -58,13 +58,13 @@ class RefusedFileTests {
         file = Files.write(folder.resolve("heroes.db"), content);
     }
 
-    private static HeroDatabase database(HikariDataSource pool, Path file) {
+    private static HeroDatabase database(Connections pool, Path file) {
         return new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch", RULES);
     }
 
     /** As a center starts just after the last one has stopped. */
     private static void start(Path file) {
-        try (HikariDataSource pool = StoreConfiguration.sqlite(file)) {
+        try (Connections pool = Connections.sqlite(file)) {
             HeroDatabase database = database(pool, file);
             database.migrate();
             database.runs().open(() -> 5_000, RULES, 1, true, false);
@@ -99,7 +99,7 @@ class RefusedFileTests {
     void fileWithDamagedPageIsRefused(int page) throws IOException {
         overwrite(page * PAGE);
 
-        assertRefusedUntouched("; restore a backup, or move it away to begin without heroes");
+        assertRefusedUntouched("; restore a backup, or move it away to begin with an empty store");
     }
 
     @Test
@@ -108,7 +108,7 @@ class RefusedFileTests {
             content.setLength(content.length() / 2);
         }
 
-        assertRefusedUntouched("; restore a backup, or move it away to begin without heroes");
+        assertRefusedUntouched("; restore a backup, or move it away to begin with an empty store");
     }
 
     @Test

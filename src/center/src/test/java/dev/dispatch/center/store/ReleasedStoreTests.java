@@ -2,12 +2,11 @@ package dev.dispatch.center.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.flywaydb.core.Flyway;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,13 +41,13 @@ class ReleasedStoreTests {
     @TempDir
     Path folder = Path.of("");
 
-    private HikariDataSource pool = new HikariDataSource();
+    private Connections pool = Connections.postgresql("jdbc:postgresql:unused", null, null);
     private HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "", "", RULES);
 
     @BeforeEach
     void open() throws IOException {
         Path file = Files.copy(RELEASED.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
-        pool = StoreConfiguration.sqlite(file);
+        pool = Connections.sqlite(file);
         database = new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch", RULES);
         database.migrate();
         database.runs().open(System::currentTimeMillis, RULES, PARTITIONS, true, false);
@@ -89,6 +89,22 @@ class ReleasedStoreTests {
             hero = Objects.requireNonNull(roster.find(name));
         }
         return hero;
+    }
+
+    /** For a rollback: released versions open their store with Flyway. */
+    @Test
+    void flywayAcceptsANewStore() {
+        try (Connections created = Connections.sqlite(folder.resolve("new.db"))) {
+            new HeroDatabase(created, Dialect.SQLITE, "new", "dispatch", RULES).migrate();
+
+            assertThat(Flyway.configure()
+                            .dataSource(created)
+                            .locations("classpath:dispatch/db/migration/sqlite")
+                            .load()
+                            .migrate()
+                            .migrationsExecuted)
+                    .isZero();
+        }
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.dispatch.center.store;
 import static dev.dispatch.center.replay.TestRosters.RULES;
 
 import com.hazelcast.core.HazelcastInstance;
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.center.registry.SimulatedRegistry;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.settings.CenterProperties;
@@ -11,9 +10,10 @@ import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreFile;
+import dev.dispatch.engine.store.RosterId;
+import dev.dispatch.engine.store.Row;
+import dev.dispatch.engine.store.StoreLoop;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.testing.TestSettings;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -22,11 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.util.ErrorHandler;
 
 /** The real tables and statements in an SQLite database in memory, for the simulator. Each thread has one, which its simulations share. */
 public final class SimulatedStore {
@@ -43,15 +48,19 @@ public final class SimulatedStore {
     /** What is between a center and the database. It may wait, and throw exceptions. */
     public interface Connection {
         /** Runs a transaction, perhaps later, which saves these heroes. */
-        public <T> T write(Supplier<T> transaction, Map<Integer, List<WorkerSnapshot>> heroes);
+        <T> T write(Supplier<T> transaction, Map<Integer, List<WorkerSnapshot>> heroes);
 
         HeroRoster read(int roster, Supplier<HeroRoster> transaction);
     }
 
     /** What one center does with its store: the product's classes. */
     public final class Center {
-        private final ClusterRun run;
-        private final RosterStore store;
+        private final StoreStatus status = new StoreStatus(new SimpleMeterRegistry());
+        private final StoreLoop loop;
+
+        /** Stands still: only {@link #beat} makes a heartbeat due. */
+        private long nanoTime;
+
         private Map<Integer, List<WorkerSnapshot>> saved = Map.of();
 
         public Center(
@@ -60,8 +69,8 @@ public final class SimulatedStore {
                 SimulatedRegistry registry,
                 InstantSource clock,
                 TurnRules rules,
-                DispatchProperties properties,
-                boolean resumes) {
+                boolean resumes,
+                ErrorHandler failures) {
             HeroDatabase own = new HeroDatabase(source, Dialect.SQLITE, "memory", "dispatch", rules) {
                 @Override
                 public <T> T write(Function<JdbcTemplate, T> statements) {
@@ -69,8 +78,9 @@ public final class SimulatedStore {
                 }
 
                 @Override
-                Map<WorkerSnapshot, String> save(int number, Map<Integer, List<WorkerSnapshot>> heroes) {
-                    saved = heroes;
+                Map<Row, String> save(int number, Map<RosterId, List<WorkerSnapshot>> heroes) {
+                    saved = new TreeMap<>();
+                    heroes.forEach((roster, states) -> saved.put(roster.key(), states));
                     try {
                         return super.save(number, heroes);
                     } finally {
@@ -86,31 +96,39 @@ public final class SimulatedStore {
             Rosters rosters = registry.rosters();
             Instances centers = registry.centers();
             CenterProperties settings = resumes ? RESUMING : CATCHING_UP;
-            StoreFile file = new StoreFile(properties, new HikariDataSource());
-            // Its time stands still: only beat() makes a heartbeat due
-            run = new ClusterRun(hazelcast, rosters, centers, rules, clock, settings, own, file) {
+            ClusterRun run = new ClusterRun(hazelcast, rosters, centers, rules, clock, settings, own) {
                 @Override
                 long nanoTime() {
                     return 0;
                 }
             };
-            StoreStatus status = new StoreStatus(new SimpleMeterRegistry());
-            store = new RosterStore(rosters, run, file, rules, clock, settings, own, status, event -> {}) {
+            HeroTable table = new HeroTable(rosters, run, own, rules, clock, settings, event -> {}) {
                 @Override
-                void load(Set<Integer> keys) {
-                    keys.forEach(this::load); // threads of its own would not be simulated
+                void forEach(Set<RosterId> ids, Consumer<RosterId> action) {
+                    new TreeSet<>(ids).forEach(action); // threads of its own would not be simulated
                 }
             };
+            loop = new StoreLoop(table, status, failures, clock, () -> nanoTime);
+            loop.serve(Map.of(HeroDatabase.KIND, rosters), false);
         }
 
-        /** Loads missing rosters and saves changes until there are no more. */
-        public void loadAndSave() {
-            while (store.loadAndSave()) {}
+        /** Loads missing rosters and saves changes until there are no more. Returns the pause until the next call. */
+        public long loadAndSave() {
+            long pause;
+            do {
+                pause = loop.step(false);
+            } while (pause == 0);
+            return pause;
+        }
+
+        /** Why the store fails; null if it answers. */
+        public @Nullable String failure() {
+            return status.failure();
         }
 
         /** Has the next call report that the cluster is alive. */
         public void beat() {
-            run.suspect();
+            nanoTime += TimeUnit.SECONDS.toNanos(1);
         }
     }
 

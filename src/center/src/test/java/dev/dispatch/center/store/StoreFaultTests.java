@@ -9,8 +9,8 @@ import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.StoreConfiguration;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.PostgresqlServer;
@@ -53,7 +53,7 @@ class StoreFaultTests {
     @Test
     void changesAreRefusedUntilTheStoreAnswersAndTheCenterEndsIfItRefuses() {
         new HeroDatabase(
-                        StoreConfiguration.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD),
+                        Connections.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD),
                         Dialect.POSTGRESQL,
                         url,
                         "other",

@@ -39,18 +39,6 @@ public record WorkerSnapshot(
         return endedAt == 0;
     }
 
-    /**
-     * Whether a store that holds this state replaces it by {@code other}: by a later worker of that name, or by a state of the same
-     * worker that is not older. An end by fall or termination is final. One of unknown cause is not: the worker can live in the other half of
-     * a split.
-     */
-    public boolean yieldsTo(WorkerSnapshot other) {
-        if (enlistedAt != other.enlistedAt) {
-            return enlistedAt < other.enlistedAt;
-        }
-        return cause == null && (!other.lives() || turns <= other.turns);
-    }
-
     WorkerSnapshot ended(Tombstone.Cause why, long at) {
         return new WorkerSnapshot(name, state, enlistedAt, turns, nextTurnAt, epoch, homedAt, at, why);
     }

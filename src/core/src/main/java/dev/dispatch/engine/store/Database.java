@@ -1,48 +1,46 @@
 package dev.dispatch.engine.store;
 
-import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.Terms;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.locks.LockSupport;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
-import org.flywaydb.core.Flyway;
-import org.flywaydb.core.api.configuration.FluentConfiguration;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** The database of the store: its transactions and its schema. A failure becomes a {@link StoreException}. */
-public class Database {
-    /** The newest migration. */
-    private static final int VERSION = 1;
+/** A database with a table of workers. A failure becomes a {@link StoreException}. */
+public abstract class Database {
+    /** If the database rejects more rows than this before it accepts any, it has failed as a whole. */
+    static final int MAX_REJECTED = 1_000;
 
-    private static final int TRIES = 20;
-    private static final Duration PAUSE = Duration.ofMillis(250);
-
-    public final Dialect dialect;
+    private static final Logger log = LoggerFactory.getLogger(Database.class);
 
     /** The file or URL, for messages. */
     public final String place;
 
-    private final DataSource dataSource;
-    private final String cluster;
+    final Dialect dialect;
+    final DataSource dataSource;
 
-    /**
-     * Does not connect.
-     *
-     * @param cluster the name of the cluster, which must be that of the database
-     */
-    public Database(DataSource dataSource, Dialect dialect, String place, String cluster) {
+    /** Does not connect. */
+    protected Database(DataSource dataSource, Dialect dialect, String place) {
         this.dataSource = dataSource;
         this.dialect = dialect;
         this.place = place;
-        this.cluster = cluster;
     }
+
+    /** Whether a save replaces the row {@code old} by {@code next}, as the {@link Upsert} of the table does. */
+    protected abstract boolean replaces(WorkerSnapshot old, WorkerSnapshot next);
 
     public <T> T read(Function<JdbcTemplate, T> statements) {
         return run("BEGIN", statements);
@@ -53,7 +51,7 @@ public class Database {
     }
 
     /**
-     * Not by {@code setAutoCommit}: then SQLite's driver begins the next transaction with each commit, and other centers could not write
+     * Not by {@code setAutoCommit}: then SQLite's driver begins the next transaction with each commit, and other instances could not write
      * until the connection is back in the pool.
      */
     private <T> T run(String begin, Function<JdbcTemplate, T> statements) {
@@ -75,7 +73,7 @@ public class Database {
     }
 
     /** Runs statements on one connection, without the two round trips of a transaction. */
-    public <T> T query(Function<JdbcTemplate, T> statements) {
+    <T> T query(Function<JdbcTemplate, T> statements) {
         try (Connection connection = dataSource.getConnection();
                 AutoCommit autoCommit = new AutoCommit(connection, connection.getAutoCommit())) {
             autoCommit.enable();
@@ -110,105 +108,113 @@ public class Database {
             }
         }
         if (cause != null) {
-            if (!dialect.rejectsRow(cause) && dataSource instanceof HikariDataSource pool && pool.isRunning()) {
+            if (!dialect.rejectsRow(cause) && dataSource instanceof Connections own) {
                 // A connection can look alive and be useless, such as one to a server that has become a standby
-                pool.getHikariPoolMXBean().softEvictConnections();
+                own.evict();
             }
             return dialect.explain(place, cause);
         }
         return failure instanceof RuntimeException other ? other : new IllegalStateException(failure);
     }
 
-    /** Why the database rejects a row; null if the whole store has failed. */
-    @Nullable
-    public String rejection(StoreException failure) {
-        return failure.getCause() instanceof SQLException cause && dialect.rejectsRow(cause)
-                ? Dialect.message(cause)
-                : null;
+    /**
+     * Saves the latest state of each name, {@code size} rows in a transaction. Late and repeated calls are harmless.
+     *
+     * @return the rows that the database rejects, such as because of a constraint or a trigger, with the reasons; all others are saved
+     * @throws StoreException if the store fails as a whole, or rejects more than 1,000 rows and accepts none
+     */
+    protected final Map<Row, String> save(
+            Map<RosterId, List<WorkerSnapshot>> workers,
+            int size,
+            Upsert table,
+            Function<Row, @Nullable Object[]> values) {
+        List<Row> rows = new ArrayList<>();
+        // In the order of the primary key, which is the fastest, and keeps two instances from a deadlock
+        new TreeMap<>(workers).forEach((roster, states) -> {
+            Map<String, WorkerSnapshot> latest = new TreeMap<>();
+            states.forEach(
+                    worker -> latest.merge(worker.name(), worker, (old, next) -> replaces(old, next) ? next : old));
+            latest.values().forEach(worker -> rows.add(new Row(roster, worker)));
+        });
+        Consumer<List<Row>> upsert = some -> {
+            List<@Nullable Object[]> columns = some.stream().map(values).toList();
+            write(jdbc -> {
+                dialect.save(jdbc, table, columns);
+                return columns;
+            });
+        };
+        Map<Row, String> rejected = new HashMap<>();
+        boolean isAnySaved = false;
+        for (int from = 0; from < rows.size(); from += size) {
+            isAnySaved = bisect(rows.subList(from, Math.min(from + size, rows.size())), upsert, isAnySaved, rejected);
+        }
+        return rejected;
     }
 
-    /** Checks the whole database. */
-    public void requireSound() {
-        read(dialect::defect).ifPresent(defect -> {
+    /** Saves rows, and finds those that the database rejects. Returns whether any row is saved, now or {@code before}. */
+    private boolean bisect(List<Row> rows, Consumer<List<Row>> upsert, boolean before, Map<Row, String> rejected) {
+        try {
+            upsert.accept(rows);
+            return true;
+        } catch (StoreException e) {
+            String reason = rejection(e);
+            if (!before && rejected.size() >= MAX_REJECTED) {
+                throw e;
+            }
+            if (rows.size() > 1) {
+                // Not the first and the second half, so that the first rows that are tried alone come from everywhere
+                boolean isAnySaved = bisect(everySecond(rows, 0), upsert, before, rejected);
+                return bisect(everySecond(rows, 1), upsert, isAnySaved, rejected);
+            }
+            if (rejected.isEmpty()) {
+                upsert.accept(List.of()); // fails if the reason is no row, such as a missing table
+            }
+            rejected.put(rows.get(0), reason);
+            return before;
+        }
+    }
+
+    private static List<Row> everySecond(List<Row> rows, int first) {
+        return IntStream.range(0, rows.size())
+                .filter(index -> index % 2 == first)
+                .mapToObj(rows::get)
+                .toList();
+    }
+
+    /** Why the database rejects a row. Throws the failure again if the whole store has failed. */
+    private String rejection(StoreException failure) {
+        if (failure.getCause() instanceof SQLException cause && dialect.rejectsRow(cause)) {
+            return Dialect.message(cause);
+        }
+        throw failure;
+    }
+
+    /** Deletes old rows, and returns how many. If the database rejects that, such as because of a foreign key, saves still go on. */
+    protected final int cleanUp(Function<JdbcTemplate, Integer> deletion) {
+        try {
+            return write(deletion);
+        } catch (StoreException e) {
+            log.warn("{} keeps rows that ended long ago ({}); retrying later", place, rejection(e));
+            return 0;
+        }
+    }
+
+    protected final List<String> tables(JdbcTemplate jdbc) {
+        return jdbc.queryForList(dialect.selectTables, String.class);
+    }
+
+    /** Refuses a damaged table; null checks the whole database. */
+    public final void requireSound(@Nullable String table) {
+        query(jdbc -> dialect.defect(jdbc, table)).ifPresent(defect -> {
             throw new StoreException(Dialect.DAMAGED.formatted(place, defect), true);
         });
     }
 
-    /**
-     * Creates or upgrades the tables.
-     *
-     * @throws StoreException permanent if the file is not a database or damaged, of another program, of another cluster or of a later version
-     *     of Dispatch, or if it cannot be used for another lasting reason; nothing is changed then
-     */
-    public void migrate() {
-        // At most starts there is nothing to do, and Flyway alone would take half a second of processor time
-        if (read(this::requireOwnTables) < VERSION) {
-            requireSound();
-            migrate("migration", "flyway_schema_history");
-            write(jdbc -> jdbc.update("INSERT INTO cluster (id, name) VALUES (1, ?) ON CONFLICT DO NOTHING", cluster));
-            read(this::requireOwnTables);
-        }
-    }
-
-    /** Returns the version of the tables, 0 if there are none. */
-    private int requireOwnTables(JdbcTemplate jdbc) {
-        List<String> tables = jdbc.queryForList(dialect.selectTables, String.class);
-        if (tables.isEmpty()) {
-            return 0;
-        }
-        if (!tables.contains("flyway_schema_history")) {
-            throw refusal("has the tables of another program;");
-        }
-        int version = JdbcClient.create(jdbc)
-                .sql("SELECT coalesce(max(CAST(version AS INTEGER)), 0) FROM flyway_schema_history WHERE success")
-                .query(Integer.class)
-                .single();
-        if (version > VERSION) {
-            throw refusal(
-                    "was written by a newer version of Dispatch (schema %d, this one knows %d); start that version, or"
-                            .formatted(version, VERSION));
-        }
-        List<String> owner = version == 0 ? List.of() : jdbc.queryForList("SELECT name FROM cluster", String.class);
-        if (owner.isEmpty()) {
-            return 0; // another center is still creating the tables
-        }
-        if (!owner.contains(cluster)) {
-            throw refusal(
-                    "belongs to the cluster %s, and DISPATCH_CLUSTER_NAME is %s;".formatted(owner.get(0), cluster));
-        }
-        return version;
-    }
-
-    private StoreException refusal(String reason) {
+    /** Refuses this database. The reason is followed by the advice to use another one. */
+    protected final StoreException refusal(String reason) {
         return new StoreException(
-                "%s %s set DISPATCH_STORE_FILE or DISPATCH_STORE_URL to another one".formatted(place, reason), true);
-    }
-
-    /**
-     * Runs the migrations of a folder, which {@code history} lists. Tries several times, because other centers may do the same at the same
-     * moment.
-     */
-    public void migrate(String folder, String history) {
-        FluentConfiguration flyway = Flyway.configure()
-                .locations("classpath:dispatch/db/%s/%s"
-                        .formatted(folder, dialect.name().toLowerCase(Locale.ROOT)))
-                .table(history)
-                .baselineOnMigrate(!history.startsWith("flyway")) // beside the tables of an application
-                .baselineVersion("0");
-        for (int attempt = 1; ; attempt++) {
-            try {
-                query(jdbc -> {
-                    dialect.prepare(jdbc, place);
-                    // Flyway would take a second connection, which a small pool lacks
-                    return flyway.dataSource(jdbc.getDataSource()).load().migrate();
-                });
-                return;
-            } catch (RuntimeException failure) {
-                if (attempt == TRIES || (failure instanceof StoreException store && store.isPermanent())) {
-                    throw failure;
-                }
-                LockSupport.parkNanos(PAUSE.toNanos());
-            }
-        }
+                Terms.of("%s %s set dispatch.store.file or dispatch.store.url to another one")
+                        .formatted(place, reason),
+                true);
     }
 }

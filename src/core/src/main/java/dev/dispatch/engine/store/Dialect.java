@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.settings.Terms;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
@@ -10,15 +11,36 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.PreparedStatementCallback;
-import org.sqlite.SQLiteErrorCode;
 
 /** How SQLite and PostgreSQL differ. */
 public enum Dialect {
-    // Locks the file at once, so that a transaction never fails halfway because another center writes
-    SQLITE("BEGIN IMMEDIATE", "SELECT name FROM sqlite_master WHERE type = 'table'", "") {
+    // Locks the file at once, so that a transaction never fails halfway because another instance writes
+    SQLITE(
+            "BEGIN IMMEDIATE",
+            "SELECT name FROM sqlite_master WHERE type = 'table'",
+            "",
+            "TEXT DEFAULT (strftime('%Y-%m-%d %H:%M:%f', 'now'))") {
+        // Result codes. The driver's constants would make it a dependency of applications with PostgreSQL
+        private static final int ERROR = 1;
+        private static final int PERM = 3;
+        private static final int BUSY = 5;
+        private static final int TABLE_LOCKED = 6;
+        private static final int READONLY = 8;
+        private static final int IOERR = 10;
+        private static final int CORRUPT = 11;
+        private static final int FULL = 13;
+        private static final int CANTOPEN = 14;
+        private static final int TOOBIG = 18;
+        private static final int CONSTRAINT = 19;
+        private static final int MISMATCH = 20;
+        private static final int AUTH = 23;
+        private static final int NOTADB = 26;
+
         @Override
-        Optional<String> defect(JdbcTemplate jdbc) {
-            return jdbc.queryForList("PRAGMA quick_check(1)", String.class).stream()
+        Optional<String> defect(JdbcTemplate jdbc, @Nullable String table) {
+            return jdbc
+                    .queryForList("PRAGMA quick_check(%s)".formatted(table == null ? "1" : table), String.class)
+                    .stream()
                     .filter(result -> !result.equals("ok"))
                     .map(Dialect::line)
                     .findFirst();
@@ -31,7 +53,7 @@ public enum Dialect {
         }
 
         @Override
-        public void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+        void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
             List<String> parameters = Collections.nCopies(table.columns().size(), "?");
             jdbc.execute(table.sql("VALUES", parameters), (PreparedStatementCallback<int[]>) statement -> {
                 for (@Nullable Object[] row : rows) {
@@ -47,26 +69,26 @@ public enum Dialect {
         @Override
         boolean rejectsRow(SQLException failure) {
             return switch (code(failure)) {
-                case SQLITE_CONSTRAINT, SQLITE_MISMATCH, SQLITE_TOOBIG, SQLITE_ERROR -> true;
+                case CONSTRAINT, MISMATCH, TOOBIG, ERROR -> true;
                 default -> false;
             };
         }
 
-        private SQLiteErrorCode code(SQLException failure) {
+        private int code(SQLException failure) {
             // The upper bits have details
-            return SQLiteErrorCode.getErrorCode(failure.getErrorCode() & 0xFF);
+            return failure.getErrorCode() & 0xFF;
         }
 
         @Override
         @Nullable
         String remedy(SQLException failure) {
             return switch (code(failure)) {
-                case SQLITE_NOTADB -> "%s is no SQLite database; move it away or set DISPATCH_STORE_FILE";
-                case SQLITE_CORRUPT -> DAMAGED;
-                case SQLITE_FULL -> DISK_FULL;
-                case SQLITE_READONLY, SQLITE_PERM, SQLITE_AUTH, SQLITE_CANTOPEN -> NOT_WRITABLE;
-                case SQLITE_IOERR -> "%s cannot be read or written (%s); check its disk";
-                case SQLITE_BUSY, SQLITE_LOCKED -> LOCKED;
+                case NOTADB -> "%s is no SQLite database; move it away or set dispatch.store.file";
+                case CORRUPT -> DAMAGED;
+                case FULL -> DISK_FULL;
+                case READONLY, PERM, AUTH, CANTOPEN -> NOT_WRITABLE;
+                case IOERR -> "%s cannot be read or written (%s); check its disk";
+                case BUSY, TABLE_LOCKED -> LOCKED;
                 default -> null;
             };
         }
@@ -76,7 +98,14 @@ public enum Dialect {
     POSTGRESQL(
             "BEGIN ISOLATION LEVEL READ COMMITTED",
             "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()",
-            "FOR UPDATE SKIP LOCKED") {
+            "FOR UPDATE SKIP LOCKED",
+            "TIMESTAMP DEFAULT now()") {
+        /** The key is "Dispatch" in ASCII. */
+        @Override
+        void lockSchema(JdbcTemplate jdbc) {
+            jdbc.execute("SELECT pg_advisory_xact_lock(" + 0x4469737061746368L + ")");
+        }
+
         @Override
         void prepare(JdbcTemplate jdbc, String place) {
             String encoding = String.valueOf(jdbc.queryForObject("SHOW server_encoding", String.class));
@@ -91,7 +120,7 @@ public enum Dialect {
 
         /** By one statement with an array for each column, which is faster than a batch. */
         @Override
-        public void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+        void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
             List<@Nullable Object[]> columns = IntStream.range(
                             0, table.columns().size())
                     .mapToObj(column -> rows.stream().map(row -> row[column]).toArray())
@@ -122,49 +151,47 @@ public enum Dialect {
         String remedy(SQLException failure) {
             return switch (String.valueOf(failure.getSQLState())) {
                 case "28000", "28P01" ->
-                    "%s refuses the login (%s); check DISPATCH_STORE_USERNAME and DISPATCH_STORE_PASSWORD";
+                    "%s refuses the login (%s); check dispatch.store.username and dispatch.store.password";
                 case "3D000" -> "%s does not exist; create the database";
                 case "42501", "3F000" -> "%s refuses: %s; the user must be allowed to create tables there";
-                case "22023" -> "%s refuses a parameter (%s); check DISPATCH_STORE_URL";
+                case "22023" -> "%s refuses a parameter (%s); check dispatch.store.url";
                 case "53100" -> DISK_FULL;
                 default -> null;
             };
         }
     };
 
-    /** A statement that inserts or replaces rows. */
-    public interface Upsert {
-        List<String> columns();
-
-        /** The statement for the rows that {@code source} makes of a parameter for each column. */
-        String sql(String source, List<String> parameters);
-    }
-
     // Each with the place of the store, and then the message of the database
-    public static final String DAMAGED =
-            "%s is damaged (%s); restore a backup, or move it away to begin without heroes";
-    public static final String NOT_WRITABLE =
+    static final String DAMAGED = "%s is damaged (%s); restore a backup, or move it away to begin with an empty store";
+    static final String NOT_WRITABLE =
             "%s cannot be written (%s); its folder must exist, and this user needs the right to write the file and its folder";
     private static final String LOCKED = "%s is locked by another program";
     private static final String DISK_FULL = "The disk of %s is full; free some space";
 
     /** Begins a transaction that writes. */
-    public final String beginWrite;
+    final String beginWrite;
 
     /** Selects the names of all tables. */
-    public final String selectTables;
+    final String selectTables;
 
     /** Ends a query that locks its rows and leaves out those of other transactions, so that it cannot deadlock. */
-    public final String skipLocked;
+    final String skipLocked;
 
-    Dialect(String beginWrite, String selectTables, String skipLocked) {
+    /** The type of a column with the time of the insertion. */
+    final String timestamp;
+
+    Dialect(String beginWrite, String selectTables, String skipLocked, String timestamp) {
         this.beginWrite = beginWrite;
         this.selectTables = selectTables;
         this.skipLocked = skipLocked;
+        this.timestamp = timestamp;
     }
 
-    /** Checks the whole database, and returns the first defect. */
-    Optional<String> defect(JdbcTemplate jdbc) {
+    /** Makes other instances wait with their upgrades until this transaction ends. */
+    void lockSchema(JdbcTemplate jdbc) {}
+
+    /** Checks a table, or the whole database if that is null, and returns the first defect. */
+    Optional<String> defect(JdbcTemplate jdbc, @Nullable String table) {
         return Optional.empty();
     }
 
@@ -172,7 +199,7 @@ public enum Dialect {
     abstract void prepare(JdbcTemplate jdbc, String place);
 
     /** Saves rows with distinct keys. */
-    public abstract void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows);
+    abstract void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows);
 
     /** Whether a save may have failed only because of one of its rows. */
     abstract boolean rejectsRow(SQLException failure);
@@ -181,15 +208,15 @@ public enum Dialect {
     abstract @Nullable String remedy(SQLException failure);
 
     /** Says in one line what failed, and how to mend it. */
-    public StoreException explain(String place, SQLException failure) {
+    StoreException explain(String place, SQLException failure) {
         String remedy = remedy(failure);
         String text = remedy == null ? "%s failed: %s" : remedy;
         boolean permanent = remedy != null && !remedy.equals(LOCKED);
-        return new StoreException(text.formatted(place, message(failure)), permanent, failure);
+        return new StoreException(Terms.of(text).formatted(place, message(failure)), permanent, failure);
     }
 
     /** The message of the database in one line. */
-    public static String message(SQLException failure) {
+    static String message(SQLException failure) {
         return line(String.valueOf(failure.getMessage()));
     }
 

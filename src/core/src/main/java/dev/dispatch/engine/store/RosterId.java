@@ -3,8 +3,8 @@ package dev.dispatch.engine.store;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A roster among those of all kinds, in the order of the primary key of {@code dispatch_workers}. */
-record RosterId(String kind, int key) implements Comparable<RosterId> {
+/** A roster among those of all kinds, in the order of the primary key of its table. */
+public record RosterId(String kind, int key) implements Comparable<RosterId> {
     @Override
     public int compareTo(RosterId other) {
         return kind.equals(other.kind)

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
-import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.Terms;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -12,65 +12,58 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.stereotype.Component;
 
 /**
- * The SQLite file that this center has open, if the store is one. When somebody deletes, moves or replaces the file, connections would go
- * on with the old one, and all that they save would be gone after the last center has stopped. Not thread-safe.
+ * The SQLite file that this instance has open. When somebody deletes, moves or replaces the file, connections would go on with the old one,
+ * and all that they save would be gone after the last instance has stopped. Not thread-safe.
  */
-@Component
-public class StoreFile {
+final class StoreFile {
     private static final Logger log = LoggerFactory.getLogger(StoreFile.class);
 
-    private final @Nullable Path file;
-    private final HikariDataSource connections;
+    private final Path file;
+    private final Runnable disconnect;
 
-    /** What identifies the database and its log files, while this center has them open; empty without connections. */
+    /** What identifies the database and its log files, while this instance has them open; empty without connections. */
     private Map<Path, Object> open = Map.of();
 
-    private boolean incomplete;
-
-    public StoreFile(DispatchProperties properties, HikariDataSource storeConnections) {
-        this.file = StoreLocation.of(properties).map(StoreLocation::file).orElse(null);
-        this.connections = storeConnections;
+    StoreFile(Path file, Runnable disconnect) {
+        this.file = file;
+        this.disconnect = disconnect;
     }
 
-    /** Whether the file was deleted or replaced, and this center has not saved all its heroes again since. */
-    public boolean isIncomplete() {
-        return incomplete;
-    }
-
-    /** This center has saved all its heroes. */
-    public void complete() {
-        incomplete = false;
+    /** Creates only the last folder of the path, so most mistyped paths are refused instead of creating an empty store. */
+    static void createFolder(Path file) {
+        File folder = file.toAbsolutePath().resolveSibling("").toFile();
+        // Another instance may create it at the same time
+        if (!folder.mkdir() && !folder.isDirectory()) {
+            throw new StartRefusedException(Dialect.NOT_WRITABLE.formatted(file, "cannot create its folder"));
+        }
     }
 
     /**
      * Opens new connections if another file, or none, is in the place of the open one.
      *
-     * @param creates whether this center may create the file; all others wait for it
-     * @throws StoreException if another center must act first
+     * @param creates whether this instance may create the file; all others wait for it
+     * @param onReplaced runs first, also if this instance must wait
+     * @throws StoreException if another instance must act first
      */
-    public void reopenIfReplaced(boolean creates) {
-        if (file == null) {
-            return;
-        }
+    void reopenIfReplaced(boolean creates, Runnable onReplaced) {
         try {
             Map<Path, Object> present = identify(file);
             Object database = present.get(file);
             boolean replaced = database == null || !(open.isEmpty() || database.equals(open.get(file)));
             if (replaced) {
-                incomplete = true;
+                onReplaced.run();
                 // SQLite would apply the log of the old database to the new one
                 List<Path> remains = present.keySet().stream()
                         .filter(path -> database == null || Objects.equals(present.get(path), open.get(path)))
                         .toList();
                 if (!creates && (database == null || !remains.isEmpty())) {
                     throw new StoreException(
-                            file + " was deleted or replaced; waiting until the oldest center has opened it again",
+                            Terms.of("%s was deleted or replaced; waiting until another instance has opened it again")
+                                    .formatted(file),
                             false);
                 }
                 log.warn("{} was deleted or replaced; opening it again", file);
@@ -78,13 +71,13 @@ public class StoreFile {
                     Files.deleteIfExists(remain);
                 }
                 if (database == null) {
-                    StoreConfiguration.createFolder(file);
+                    createFolder(file);
                     Files.createFile(file);
                 }
-                connections.getHikariPoolMXBean().softEvictConnections();
+                disconnect.run();
             }
             open = replaced ? identify(file) : present;
-        } catch (IOException e) {
+        } catch (IOException | StartRefusedException e) {
             throw new StoreException("%s cannot be opened: %s".formatted(file, e), false);
         }
     }

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import dev.dispatch.engine.settings.Terms;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -10,13 +11,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.stereotype.Component;
 
-/** How far this center's store is behind, and whether it answers. Thread-safe. */
-@Component
-public class StoreStatus {
+/** How far this instance's store is behind, and whether it answers. Thread-safe. */
+public final class StoreStatus {
     /** Shorter troubles are normal, such as a restart of the database, or the time to save a huge batch. */
-    public static final Duration TOLERANCE = Duration.ofSeconds(30);
+    static final Duration TOLERANCE = Duration.ofSeconds(30);
 
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
@@ -37,7 +36,7 @@ public class StoreStatus {
                 .description("Failed attempts to use the store")
                 .register(registry);
         Gauge.builder("dispatch.store.unsaved", this, StoreStatus::unsaved)
-                .description("Changes of workers at this center that are not in the store yet")
+                .description(Terms.of("Changes of workers at this instance that are not in the store yet"))
                 .register(registry);
         Gauge.builder(
                         "dispatch.store.oldest.unsaved",
@@ -47,32 +46,37 @@ public class StoreStatus {
                 .baseUnit("seconds")
                 .register(registry);
         Gauge.builder("dispatch.store.safe", () -> isSafe() ? 1 : 0)
-                .description("0 if the store rejects heroes, or has failed or been behind for more than 30 s; else 1")
+                .description("0 if the store rejects rows, or has failed or been behind for more than 30 s; else 1")
                 .register(registry);
     }
 
     /**
-     * Whether heroes would survive a stop of all centers: false if the store rejects some, or has failed or been behind for more than 30 s.
+     * Whether workers would survive a stop of all instances: false if the store rejects some, or has failed or been behind for more than 30 s.
      */
     public boolean isSafe() {
         return isSafe(System.nanoTime());
     }
 
-    public boolean isSafe(long now) {
+    boolean isSafe(long now) {
         boolean behind = isLongAgo(unsavedSince, now) || isLongAgo(keptUpAt, now);
         return !behind && rejected == 0 && (failure == null || now - failingSince <= TOLERANCE.toNanos());
+    }
+
+    /** Whether the store answers, and has made progress lately. */
+    boolean isProgressing(long now) {
+        return failure == null && !isLongAgo(keptUpAt, now);
     }
 
     private static boolean isLongAgo(long time, long now) {
         return time != Long.MIN_VALUE && now - time > TOLERANCE.toNanos();
     }
 
-    /** The number of changes that are not saved yet, with the heroes that the store rejects. */
+    /** The number of changes that are not saved yet, with the workers that the store rejects. */
     public long unsaved() {
         return unsaved;
     }
 
-    /** The number of heroes that the store rejects, such as because of a constraint. The log has the reasons. */
+    /** The number of workers that the store rejects, such as because of a constraint. The log has the reasons. */
     public int rejected() {
         return rejected;
     }
@@ -88,7 +92,7 @@ public class StoreStatus {
         return failure;
     }
 
-    public synchronized void report(Map<?, UnsavedChanges> rosters, int rejectedHeroes, long now) {
+    synchronized void report(Map<?, UnsavedChanges> rosters, int rejectedRows, long now) {
         Map<Object, Mark> next = new HashMap<>();
         rosters.forEach((roster, changes) -> {
             if (changes.waiting() > 0 || changes.incomplete()) {
@@ -98,25 +102,25 @@ public class StoreStatus {
             }
         });
         marks = next;
-        unsaved = rejectedHeroes
+        unsaved = rejectedRows
                 + rosters.values().stream().mapToLong(UnsavedChanges::waiting).sum();
-        rejected = rejectedHeroes;
+        rejected = rejectedRows;
         unsavedSince = next.values().stream().mapToLong(Mark::at).min().orElse(Long.MIN_VALUE);
     }
 
     /** From the first call on, the store is behind unless the next one follows in time: a thread that hangs reports nothing else. */
-    public void keptUp(long now) {
+    void keptUp(long now) {
         keptUpAt = now;
     }
 
-    public void succeeded() {
+    void succeeded() {
         if (failure != null) {
             log.info("The store answers again; saving {} changes", unsaved);
             failure = null;
         }
     }
 
-    public void failed(String reason) {
+    void failed(String reason) {
         errors.increment();
         if (failure == null) {
             failingSince = System.nanoTime();

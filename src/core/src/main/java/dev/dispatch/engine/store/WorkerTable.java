@@ -13,19 +13,25 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
-final class WorkerTable extends Database implements Dialect.Upsert {
-    /** Older ends are not loaded: no late command or merge needs them. */
-    private static final long ENDS_MILLIS = 3_600_000;
+class WorkerTable extends Database implements StoreTable {
+    private static final String NAME = "dispatch_workers";
+    private static final Schema SCHEMA =
+            new Schema("workers", "dispatch_history", List.of("workers", "schedules_and_exact_states"));
+    private static final long CLEANUP_MILLIS = 600_000;
 
     // The size of a batch, as far as the largest state allows
     private static final int BATCH_BYTES = 32 << 20;
@@ -36,9 +42,6 @@ final class WorkerTable extends Database implements Dialect.Upsert {
     private static final int MAX_DELETED = 50_000;
 
     private static final int SAMPLE_SIZE = 20;
-
-    /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
-    private static final long POSITIONS_PER_MILLI = 1_000;
 
     private static final List<String> COLUMNS = List.of(
             "kind",
@@ -63,25 +66,124 @@ final class WorkerTable extends Database implements Dialect.Upsert {
             "edit",
             "exact_state");
 
+    private static final String SELECT = "SELECT " + String.join(", ", COLUMNS) + " FROM dispatch_workers ";
+
     /**
      * The rows after a key, with a plan that walks the primary key. With any other condition, or with statistics that call the kind rare,
      * PostgreSQL may sort all remaining rows for each page. The subquery hides the kind from these statistics.
      */
-    private static final String PAGE = "SELECT " + String.join(", ", COLUMNS)
-            + " FROM dispatch_workers WHERE (kind, roster, name) > ((SELECT ?), ?, ?) ORDER BY kind, roster, name LIMIT ";
+    private static final String PAGE =
+            SELECT + "WHERE (kind, roster, name) > ((SELECT ?), ?, ?) ORDER BY kind, roster, name LIMIT ";
 
-    private record Row(RosterId roster, WorkerSnapshot worker) {}
+    /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
+    private static final Upsert UPSERT = new Upsert(
+            NAME,
+            COLUMNS,
+            3,
+            "old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))");
+
+    private static final Comparator<WorkerSnapshot> AGE = Comparator.<WorkerSnapshot>comparingLong(
+                    worker -> WorkerEntry.of(worker).version())
+            .thenComparingInt(WorkerSnapshot::turns);
+
+    private static final Logger log = LoggerFactory.getLogger(WorkerTable.class);
+
+    private final String cluster;
+
+    /** The kinds of this application, until the table has been checked for others. */
+    private @Nullable Set<String> expected;
+
+    private boolean isSound;
+    private String owner;
+    private long cleanedAt;
 
     /** In bytes, of all that were loaded or saved. */
     private int largestState;
 
-    WorkerTable(DataSource dataSource, Dialect dialect, String place) {
-        super(dataSource, dialect, place, "");
+    WorkerTable(DataSource dataSource, Dialect dialect, String place, String cluster) {
+        super(dataSource, dialect, place);
+        this.cluster = cluster;
+        this.owner = cluster;
     }
 
-    /** Creates or upgrades the table. */
-    void open() {
-        migrate("workers", "dispatch_history");
+    @Override
+    public Database database() {
+        return this;
+    }
+
+    @Override
+    public void open() {
+        int version = query(this::version);
+        if (version > 0 && !isSound) {
+            requireSound(NAME); // not the tables of the application
+        }
+        isSound = true;
+        if (version < SCHEMA.latest()) {
+            SCHEMA.upgrade(this, this::version);
+        }
+        checkOwner();
+    }
+
+    /** Also 0 if somebody has dropped the table, and left its history. */
+    private int version(JdbcTemplate jdbc) {
+        List<String> tables = tables(jdbc);
+        int version = tables.contains(SCHEMA.history()) ? SCHEMA.version(this, jdbc) : 0;
+        return tables.contains(NAME) ? version : 0;
+    }
+
+    /** Only warns: a renamed application keeps its workers, and tests with cluster names of their own may share a database. */
+    private void checkOwner() {
+        String found = query(jdbc -> {
+            List<String> names = jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class);
+            if (names.isEmpty()) {
+                jdbc.update("INSERT INTO dispatch_cluster (id, name) VALUES (1, ?) ON CONFLICT DO NOTHING", cluster);
+                names = jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class);
+            }
+            return String.join(", ", names);
+        });
+        if (!found.equals(cluster) && !found.equals(owner)) {
+            log.warn(
+                    "{} belongs to the cluster {}, and dispatch.cluster.name is {}; if both run, each turn runs twice. "
+                            + "Give each cluster its own store, or after a renaming run DELETE FROM dispatch_cluster",
+                    place,
+                    found,
+                    cluster);
+        }
+        owner = found;
+    }
+
+    /** Has {@link #maintain} warn once of the workers of other kinds. */
+    void expect(Set<String> kinds) {
+        expected = kinds;
+    }
+
+    @Override
+    public Set<RosterId> maintain(Set<RosterId> loaded, long now) {
+        Set<String> known = expected;
+        if (known != null) {
+            kinds().stream()
+                    .filter(kind -> !known.contains(kind))
+                    .forEach(kind -> log.warn(
+                            "{} has workers of {}, but this application has no such Worker bean; they wait",
+                            place,
+                            kind));
+            expected = null;
+        }
+        if (!loaded.isEmpty() && Math.abs(now - cleanedAt) > CLEANUP_MILLIS && !deleteEnded(loaded, now)) {
+            cleanedAt = now;
+        }
+        return Set.of();
+    }
+
+    /** Each kind has a roster with the key 0, and one instance owns all of those. */
+    @Override
+    public boolean createsFile(Set<RosterId> own) {
+        return own.stream().anyMatch(roster -> roster.key() == 0);
+    }
+
+    @Override
+    public boolean replaysTurns() {
+        return false;
     }
 
     /** The kinds that have living workers. */
@@ -99,8 +201,9 @@ final class WorkerTable extends Database implements Dialect.Upsert {
                 kind));
     }
 
-    /** How many rows to read or write at once. */
-    int batchSize() {
+    /** Also the size of a page. */
+    @Override
+    public int batchSize() {
         return largestState == 0 ? MIN_BATCH : Math.max(MIN_BATCH, Math.min(MAX_BATCH, BATCH_BYTES / largestState));
     }
 
@@ -109,44 +212,23 @@ final class WorkerTable extends Database implements Dialect.Upsert {
     }
 
     @Override
-    public List<String> columns() {
-        return COLUMNS;
+    protected boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+        return next.enlistedAt() == old.enlistedAt()
+                ? old.lives() && (!next.lives() || AGE.compare(next, old) >= 0)
+                : next.enlistedAt() > old.enlistedAt();
     }
 
-    /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
     @Override
-    public String sql(String source, List<String> parameters) {
-        List<String> changes = COLUMNS.stream()
-                .skip(3) // the key
-                .map(column -> column + " = excluded." + column)
-                .toList();
-        return """
-                INSERT INTO dispatch_workers AS old (%s) %s (%s) ON CONFLICT (kind, roster, name) DO UPDATE SET %s \
-                WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at \
-                AND old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))""".formatted(
-                        String.join(", ", COLUMNS), source, String.join(", ", parameters), String.join(", ", changes));
+    public Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers) {
+        workers.values().forEach(states -> states.forEach(this::measure));
+        return save(workers, batchSize(), UPSERT, row -> values(row.roster(), row.worker()));
     }
 
-    /** Saves the last of these workers of each name. Late and repeated calls are harmless. */
-    void save(Map<RosterId, List<WorkerSnapshot>> rosters) {
-        List<Row> distinct = new ArrayList<>(); // in one order, so that two instances cannot deadlock
-        new TreeMap<>(rosters).forEach((roster, workers) -> {
-            Map<String, WorkerSnapshot> latest = new TreeMap<>();
-            workers.forEach(worker -> latest.merge(
-                    worker.name(), worker, (old, next) -> next.enlistedAt() < old.enlistedAt() ? old : next));
-            latest.values().forEach(worker -> distinct.add(new Row(roster, worker)));
-        });
-        distinct.forEach(row -> measure(row.worker()));
-        int size = batchSize();
-        for (int from = 0; from < distinct.size(); from += size) {
-            List<@Nullable Object[]> rows = distinct.subList(from, Math.min(distinct.size(), from + size)).stream()
-                    .map(row -> values(row.roster(), row.worker()))
-                    .toList();
-            write(jdbc -> {
-                dialect.save(jdbc, this, rows);
-                return rows;
-            });
-        }
+    @Override
+    public Optional<WorkerSnapshot> find(RosterId roster, String name) {
+        String select = SELECT + "WHERE kind = ? AND roster = ? AND name = ?";
+        return query(jdbc -> jdbc.query(select, (row, index) -> read(row), roster.kind(), roster.key(), name)).stream()
+                .findFirst();
     }
 
     private static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
@@ -182,10 +264,9 @@ final class WorkerTable extends Database implements Dialect.Upsert {
     /**
      * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
      * page of other rosters after each of these.
-     *
-     * @param receiver gets the rosters that each page completes, and returns whether to go on
      */
-    void load(Set<RosterId> rosters, long now, Predicate<Map<RosterId, Roster>> receiver) {
+    @Override
+    public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
         NavigableMap<RosterId, Roster> rest = new TreeMap<>();
         rosters.forEach(id -> rest.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
         String after = "";
@@ -203,9 +284,7 @@ final class WorkerTable extends Database implements Dialect.Upsert {
                     ? last.worker().name()
                     : "";
             Map<RosterId, Roster> complete = last == null ? rest : rest.headMap(last.roster());
-            if (!receiver.test(Map.copyOf(complete))) {
-                return;
-            }
+            receiver.applyAsInt(new TreeMap<>(complete));
             complete.clear();
         }
     }
@@ -297,8 +376,8 @@ final class WorkerTable extends Database implements Dialect.Upsert {
         return row.wasNull() ? none : time;
     }
 
-    /** Ends the workers that live in the store, but not in the cluster. */
-    void endMissing(RosterId roster, Set<String> living, long endedAt) {
+    @Override
+    public void endMissing(RosterId roster, Map<String, Long> living, long endedAt) {
         String where = " WHERE kind = ? AND roster = ? AND ended_at IS NULL AND enlisted_at < ?";
         List<Object[]> ended = query(jdbc -> jdbc.queryForList(
                         "SELECT name FROM dispatch_workers" + where,
@@ -307,7 +386,7 @@ final class WorkerTable extends Database implements Dialect.Upsert {
                         roster.key(),
                         endedAt))
                 .stream()
-                .filter(name -> !living.contains(name))
+                .filter(name -> !living.containsKey(name))
                 .sorted() // as in a save
                 .map(name -> new Object[] {endedAt, roster.kind(), roster.key(), endedAt, name})
                 .toList();
@@ -320,13 +399,11 @@ final class WorkerTable extends Database implements Dialect.Upsert {
      * @param rosters have the same keys in each kind
      */
     boolean deleteEnded(Set<RosterId> rosters, long now) {
-        if (rosters.isEmpty()) {
-            return false;
-        }
+
         String delete = """
                 DELETE FROM dispatch_workers WHERE (kind, roster, name) IN (SELECT kind, roster, name FROM dispatch_workers \
                 WHERE kind IN (:kinds) AND roster IN (:keys) AND ended_at < :time LIMIT %d %s)""".formatted(MAX_DELETED, dialect.skipLocked);
-        int deleted = write(jdbc -> JdbcClient.create(jdbc)
+        int deleted = cleanUp(jdbc -> JdbcClient.create(jdbc)
                 .sql(delete)
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))

@@ -1,4 +1,4 @@
-/** The store which remembers heroes when the last center has stopped. */
+/** Keeps workers in SQLite or PostgreSQL, so that they outlive the last instance. {@link dev.dispatch.engine.store.StoreLoop} loads and saves them. */
 @NullMarked
 package dev.dispatch.engine.store;
 

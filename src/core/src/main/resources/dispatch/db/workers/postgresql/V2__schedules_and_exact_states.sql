@@ -8,3 +8,9 @@ ALTER TABLE dispatch_workers ADD COLUMN planned_at BIGINT;
 ALTER TABLE dispatch_workers ADD COLUMN edit INTEGER NOT NULL DEFAULT 0;
 -- The original, if state lacks characters or numbers that PostgreSQL's jsonb refuses
 ALTER TABLE dispatch_workers ADD COLUMN exact_state TEXT;
+
+-- The cluster that first used these tables. Another one is warned
+CREATE TABLE IF NOT EXISTS dispatch_cluster (
+    id INTEGER PRIMARY KEY CHECK (id = 1),
+    name TEXT NOT NULL
+);

@@ -45,7 +45,7 @@ class ApplicationPoolTests {
     }
 
     private static void openAndSave(DataSource source, Dialect dialect) {
-        WorkerTable table = new WorkerTable(source, dialect, "the store");
+        WorkerTable table = new WorkerTable(source, dialect, "the store", "shop");
         table.open();
         save(table);
         assertThat(table.kinds()).containsExactly("sites");
@@ -116,7 +116,8 @@ class ApplicationPoolTests {
             update.execute("UPDATE dispatch_workers SET took_millis = 1");
 
             CompletableFuture<Void> saved = CompletableFuture.runAsync(
-                    () -> save(new WorkerTable(pool, Dialect.POSTGRESQL, "the store")), new SimpleAsyncTaskExecutor());
+                    () -> save(new WorkerTable(pool, Dialect.POSTGRESQL, "the store", "shop")),
+                    new SimpleAsyncTaskExecutor());
             await().until(() -> !new JdbcTemplate(pool)
                     .queryForList("SELECT pid FROM pg_locks WHERE NOT granted")
                     .isEmpty());

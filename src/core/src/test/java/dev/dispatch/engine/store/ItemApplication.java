@@ -42,19 +42,23 @@ class ItemApplication {
         }
     }
 
-    /** An instance with a cluster of its own. It does not close the database. */
+    /** An instance on a database, which it does not close. */
     static SpringApplicationBuilder on(DataSource database) {
+        return alone().initializers((GenericApplicationContext context) ->
+                        context.getBeanFactory().registerSingleton("database", database))
+                .properties("dispatch.store.type=application");
+    }
+
+    /** An instance with a cluster of its own. */
+    static SpringApplicationBuilder alone() {
         int port = FreePorts.first();
         return new SpringApplicationBuilder(ItemApplication.class)
                 .registerShutdownHook(false)
-                .initializers((GenericApplicationContext context) ->
-                        context.getBeanFactory().registerSingleton("database", database))
                 .properties(
                         "spring.config.name=none",
                         "dispatch.cluster.name=items-" + port,
                         "dispatch.cluster.port=" + port,
                         "dispatch.cluster.members=127.0.0.1:" + port,
-                        "dispatch.store.type=application",
                         "server.address=127.0.0.1",
                         "server.port=0",
                         "springdoc.api-docs.enabled=false");

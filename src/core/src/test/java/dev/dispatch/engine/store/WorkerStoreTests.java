@@ -23,6 +23,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,10 +82,9 @@ class WorkerStoreTests {
                 return super.getConnection();
             }
         };
-        table = new WorkerTable(pool, Dialect.SQLITE, "the store");
-        table.open();
+        table = new WorkerTable(pool, Dialect.SQLITE, "the store", "shop");
+        store = new WorkerStore(table, status, failures::add).opened();
         connections.set(0);
-        store = new WorkerStore(table, () -> {}, status, failures::add);
     }
 
     @AfterEach
@@ -97,8 +97,10 @@ class WorkerStoreTests {
         return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
     }
 
-    private WorkerRosters rosters() {
-        return new WorkerRosters(kinds(), table, () -> {});
+    private StoredRosters rosters() {
+        StoredRosters rosters = new StoredRosters(table, InstantSource.system(), () -> {});
+        rosters.serve(kinds());
+        return rosters;
     }
 
     private Rosters rosters(String kind) {
@@ -160,8 +162,8 @@ class WorkerStoreTests {
                 sql.queryForObject("SELECT count(*) FROM dispatch_workers WHERE ended_at IS NULL", Integer.class));
     }
 
-    private static boolean saveNext(WorkerRosters rosters) {
-        return rosters.saveNext(rosters.findUnsaved(rosters.own(), 0));
+    private static boolean saveNext(StoredRosters rosters) {
+        return rosters.saveNext(rosters.findUnsaved(rosters.own(), 0), () -> false);
     }
 
     private static CompletableFuture<Void> inBackground(Runnable task) {
@@ -170,7 +172,7 @@ class WorkerStoreTests {
 
     @Test
     void startTakesAFewStatementsForAllRosters() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         rosters.own().forEach(id -> enlist(id, "w", 2));
         saveNext(rosters);
         cluster.clear();
@@ -180,12 +182,12 @@ class WorkerStoreTests {
         store.awaitLoaded();
 
         assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.size() == 2);
-        assertThat(connections).hasValueLessThanOrEqualTo(3); // the kinds, one page, old ends
+        assertThat(connections).hasValueLessThanOrEqualTo(4); // the kinds, one page; a second later old ends, a witness
     }
 
     @Test
     void changesOfAllRostersAreSavedTogether() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         rosters.own().forEach(id -> enlist(id, "w", 1));
 
         assertThat(saveNext(rosters)).isFalse();
@@ -197,7 +199,7 @@ class WorkerStoreTests {
 
     @Test
     void unlistedTurnsOfAllRostersAreSavedTogetherAtTheEnd() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         rosters.own().forEach(id -> enlist(id, "w", 1));
         saveNext(rosters);
         sql.update("DELETE FROM dispatch_workers");
@@ -211,7 +213,7 @@ class WorkerStoreTests {
 
     @Test
     void backlogIsSavedInBatches() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         enlist(FIRST, "w", 5_400);
 
         assertThat(saveNext(rosters)).isTrue();
@@ -219,6 +221,22 @@ class WorkerStoreTests {
 
         assertThat(saveNext(rosters)).isFalse();
         assertThat(living()).isEqualTo(5_400);
+    }
+
+    @Test
+    void rostersTakeTurnsWhenASaveIsLate() {
+        StoredRosters rosters = rosters();
+        RosterId last = new RosterId("g", 52);
+        enlist(FIRST, "w", 12_000);
+        enlist(last, "w", 1);
+
+        assertThat(rosters.saveNext(rosters.findUnsaved(rosters.own(), 0), () -> true))
+                .isTrue();
+        assertThat(roster(last).unsaved(0).waiting()).isOne();
+        rosters.saveNext(rosters.findUnsaved(rosters.own(), 0), () -> true);
+
+        assertThat(roster(last).unsaved(0).waiting()).isZero();
+        assertThat(roster(FIRST).unsaved(0).waiting()).isPositive();
     }
 
     @Test
@@ -233,7 +251,7 @@ class WorkerStoreTests {
 
     @Test
     void endsWaitForTheirBackupsWhichAreAskedTogether() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         List<RosterId> ids = List.of(FIRST, new RosterId("g", 52));
         ids.forEach(id -> enlist(id, "w", 1));
         saveNext(rosters);
@@ -244,7 +262,7 @@ class WorkerStoreTests {
 
     @Test
     void endsAtAnotherInstanceWaitForTheirBackups() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         enlist(OF_ANOTHER_INSTANCE, "w", 1);
         rosters.saveRest();
         terminate(OF_ANOTHER_INSTANCE, "");
@@ -254,7 +272,7 @@ class WorkerStoreTests {
 
     @Test
     void newWorkerIsSavedOnlyWhenTheBackupsHaveIt() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         enlist(FIRST, "w", 1);
         backupsAnswer = new CompletableFuture<>();
 
@@ -289,7 +307,7 @@ class WorkerStoreTests {
 
     @Test
     void rosterThatHasOverflowedIsSavedWhole() {
-        WorkerRosters rosters = rosters();
+        StoredRosters rosters = rosters();
         enlist(FIRST, "old", 3);
         saveNext(rosters);
         terminate(FIRST, "old");

@@ -2,7 +2,6 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -48,16 +47,16 @@ class WorkerTableTests {
     @TempDir
     Path folder = Path.of("");
 
-    private HikariDataSource pool = new HikariDataSource();
-    private WorkerTable table = new WorkerTable(pool, dialect, "");
+    private Connections pool = Connections.postgresql("jdbc:postgresql:unused", null, null);
+    private WorkerTable table = new WorkerTable(pool, dialect, "", "");
 
     @BeforeEach
     void open() {
         pool = dialect == Dialect.SQLITE
-                ? StoreConfiguration.sqlite(folder.resolve("data/workers.db"))
-                : StoreConfiguration.postgresql(
+                ? Connections.sqlite(folder.resolve("data/workers.db"))
+                : Connections.postgresql(
                         PostgresqlServer.shared().createDatabase(), PostgresqlServer.USER, PostgresqlServer.PASSWORD);
-        table = new WorkerTable(pool, dialect, "the store");
+        table = new WorkerTable(pool, dialect, "the store", "shop");
         new JdbcTemplate(pool).execute("CREATE TABLE invoices (id INTEGER)"); // of the application
         table.open();
         table.open();
@@ -99,7 +98,7 @@ class WorkerTableTests {
         Map<RosterId, Roster> loaded = new HashMap<>();
         table.load(rosters, NOW, complete -> {
             complete.forEach((id, roster) -> assertThat(loaded.put(id, roster)).isNull());
-            return true;
+            return 0;
         });
         return loaded;
     }
@@ -148,7 +147,7 @@ class WorkerTableTests {
     @Test
     void missingWorkersEndAndOldEndsAreDeleted() {
         save(worker("Ada", 1, "1", null, 0), worker("Bob", 1, "1", null, 0));
-        table.endMissing(SITES, Set.of("Bob"), NOW + 1);
+        table.endMissing(SITES, Map.of("Bob", NOW), NOW + 1);
         assertThat(state("Ada")).isEqualTo("none");
         assertThat(state("Bob")).isEqualTo("1");
         table.deleteEnded(Set.of(SITES), NOW + 4_000_000);

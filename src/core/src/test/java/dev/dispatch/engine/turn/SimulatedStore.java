@@ -2,136 +2,214 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
+import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MarkSaved;
+import dev.dispatch.engine.registry.protocol.RosterQuery.FindUnsaved;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.Iterator;
-import java.util.List;
+import dev.dispatch.engine.store.RosterId;
+import dev.dispatch.engine.store.SimulatedTable;
+import dev.dispatch.engine.store.StoreException;
+import dev.dispatch.engine.store.StoreLoop;
+import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.turn.SimulatedCluster.Partition;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+import org.springframework.util.ErrorHandler;
 
-/** What {@code TaskStore} and {@code TaskTable} do, with a database that is slow or away at times. */
-final class SimulatedStore {
+/** Runs the real {@link StoreLoop} of each instance on the real table, with a database that is slow or away at times. */
+final class SimulatedStore implements AutoCloseable {
+    private static final String KIND = "simulated";
+    private static final String AWAY = "The simulated store is away";
     private static final long FLUSH_MILLIS = 15_000;
-    private static final Comparator<WorkerSnapshot> ORDER = Comparator.<WorkerSnapshot>comparingLong(
-                    row -> task(row).version())
-            .thenComparingInt(WorkerSnapshot::turns);
 
-    final Map<String, WorkerSnapshot> rows = new TreeMap<>();
+    /** Longer than in the product, because each step takes real time. */
+    private static final long MIN_PAUSE_MILLIS = 100;
+
     long awayUntil;
     long slowUntil;
 
     private final WorkerSimulation world;
     private final VirtualTime time;
+    private final SimulatedTable table = new SimulatedTable();
+
+    /** Completes when an instance has saved its rest. */
+    private final Map<SimulatedInstance, CompletableFuture<Boolean>> flushed = new HashMap<>();
 
     SimulatedStore(WorkerSimulation world) {
         this.world = world;
         this.time = world.time;
     }
 
-    /** Loads and saves the rosters of a center until it stops. */
-    void start(SimulatedInstance center) {
-        center.after(world.settings.awaitStore() ? 100 : 400, () -> {
-            if (!center.isStopped) {
-                visit(center, center.own().iterator(), false, () -> start(center));
-            }
-        });
+    @Nullable
+    WorkerSnapshot row(String name) {
+        return table.row(new RosterId(KIND, world.key(name)), name);
     }
 
-    /** Saves the rest of a center that stops, and blocks until then. */
-    void flush(SimulatedInstance center) {
+    /** Loads and saves the rosters of an instance until it stops. */
+    void start(SimulatedInstance instance) {
+        StoreStatus status = new StoreStatus(new CompositeMeterRegistry());
+        ErrorHandler failures = failure -> {
+            if (!(failure.getCause() instanceof TimeoutException)) {
+                time.fail(failure);
+            }
+        };
+        StoreLoop loop = new StoreLoop(
+                table.connect(() -> delay(instance)),
+                status,
+                failures,
+                () -> Instant.ofEpochMilli(time.now()),
+                () -> TimeUnit.MILLISECONDS.toNanos(time.now()));
+        loop.serve(Map.of(KIND, rosters(instance)), world.settings.awaitStore());
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        flushed.put(instance, done);
+        instance.after(0, () -> step(instance, loop, status, done));
+    }
+
+    private void step(SimulatedInstance instance, StoreLoop loop, StoreStatus status, CompletableFuture<Boolean> done) {
+        long pause = loop.step(instance.isStopped);
+        String failure = status.failure();
+        Assert.state(failure == null || failure.equals(AWAY), () -> String.valueOf(failure));
+        if (pause == StoreLoop.DONE) {
+            done.complete(true);
+        } else {
+            instance.after(
+                    pause == 0 ? 0 : Math.max(pause, MIN_PAUSE_MILLIS), () -> step(instance, loop, status, done));
+        }
+    }
+
+    /** Blocks until an instance that stops has saved its rest, or gives up. */
+    void flush(SimulatedInstance instance) {
         time.await(done -> {
             time.after(FLUSH_MILLIS, done);
-            visit(center, center.own().iterator(), true, () -> {
-                List<WorkerSnapshot> elsewhere = center.side.partitions.stream()
-                        .flatMap(partition -> Stream.ofNullable(partition.owner.getValue()))
-                        .flatMap(roster -> roster.unsaved(Integer.MAX_VALUE).workers().stream())
-                        .toList();
-                query(center, () -> {
-                    elsewhere.forEach(worker -> rows.merge(worker.name(), worker, SimulatedStore::upsert));
-                    done.run();
+            var unused = Objects.requireNonNull(flushed.get(instance)).thenRun(done);
+        });
+    }
+
+    /** A database that is away hangs, or refuses the connection. */
+    private void delay(SimulatedInstance instance) {
+        if (time.now() < awayUntil && world.random.nextInt(4) > 0) {
+            throw new StoreException(AWAY, false);
+        }
+        long millis = Math.max(0, awayUntil - time.now()) + world.random.nextInt(time.now() < slowUntil ? 2_000 : 10);
+        time.await(done -> instance.after(millis, done));
+    }
+
+    @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the stub returns them
+    private Rosters rosters(SimulatedInstance instance) {
+        return Stubs.of(
+                Rosters.class,
+                Map.of(
+                        "own", none -> instance.own(),
+                        "all",
+                                none -> IntStream.range(0, instance.side.partitions.size())
+                                        .boxed()
+                                        .collect(Collectors.toSet()),
+                        "copy",
+                                call -> submit(instance, (int) call[0], new Copy())
+                                        .join()
+                                        .orElse(null),
+                        "findUnsaved",
+                                call -> findUnsaved(instance, (Set<Integer>) call[0], new FindUnsaved((int) call[1])),
+                        "load", call -> submit(instance, (int) call[0], load((Roster) call[1])),
+                        "markSaved",
+                                call -> submit(
+                                        instance, (int) call[0], new MarkSaved(instance.id, (long) call[1], (boolean)
+                                                call[2]))));
+    }
+
+    private record Copy() implements EntryProcessor<Integer, Roster, Optional<Roster>>, ReadOnly {
+        @Override
+        public Optional<Roster> process(Map.Entry<Integer, Roster> replica) {
+            return Optional.ofNullable(SimulatedCluster.copy(replica.getValue()));
+        }
+    }
+
+    /** Each replica gets a copy of its own. */
+    private static EntryProcessor<Integer, Roster, Boolean> load(Roster roster) {
+        return replica -> new LoadRoster(Objects.requireNonNull(SimulatedCluster.copy(roster))).process(replica);
+    }
+
+    /** Own rosters answer at once, which saves real time. */
+    private CompletableFuture<Map<Integer, UnsavedChanges>> findUnsaved(
+            SimulatedInstance instance, Set<Integer> keys, FindUnsaved query) {
+        Map<Integer, UnsavedChanges> answers = new TreeMap<>();
+        for (int key : new TreeSet<>(keys)) {
+            Partition partition = instance.side.partitions.get(key);
+            UnsavedChanges changes = partition.home == instance
+                    ? query.process(partition.owner)
+                    : submit(instance, key, query).join();
+            if (changes != null) {
+                answers.put(key, changes);
+            }
+        }
+        return CompletableFuture.completedFuture(answers);
+    }
+
+    private <R extends @Nullable Object> CompletableFuture<R> submit(
+            SimulatedInstance instance, int key, EntryProcessor<Integer, Roster, R> command) {
+        CompletableFuture<R> answer = new Answer<>(instance);
+        world.cluster.submit(
+                instance,
+                key,
+                partition -> command,
+                answer::complete,
+                () -> answer.completeExceptionally(new TimeoutException()));
+        return answer;
+    }
+
+    /** An answer for which an instance waits in virtual time, and for ever if it has ended. */
+    private final class Answer<T extends @Nullable Object> extends CompletableFuture<T> {
+        private final SimulatedInstance instance;
+
+        Answer(SimulatedInstance instance) {
+            this.instance = instance;
+        }
+
+        @Override
+        public <U> CompletableFuture<U> newIncompleteFuture() {
+            return new Answer<>(instance);
+        }
+
+        @Override
+        public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
+            time.after(unit.toMillis(timeout), () -> completeExceptionally(new TimeoutException()));
+            return this;
+        }
+
+        @Override
+        public T join() {
+            if (!isDone()) {
+                time.await(done -> {
+                    var unused = whenComplete((value, failure) -> instance.after(0, done));
                 });
-            });
-        });
-    }
-
-    private void visit(SimulatedInstance center, Iterator<Integer> keys, boolean isLast, Runnable done) {
-        if (!keys.hasNext()) {
-            done.run();
-            return;
-        }
-        int key = keys.next();
-        Runnable next = () -> visit(center, keys, isLast, done);
-        Roster roster = center.side.partitions.get(key).owner.getValue();
-        if (roster == null) {
-            query(center, () -> world.cluster.submit(center, key, partition -> load(key), loaded -> next.run(), next));
-            return;
-        }
-        UnsavedChanges changes = roster.unsaved(Integer.MAX_VALUE);
-        if (!isLast && !changes.incomplete() && changes.waiting() == 0) {
-            next.run();
-            return;
-        }
-        List<WorkerSnapshot> workers = new ArrayList<>(isLast || changes.incomplete() ? roster.living() : List.of());
-        workers.removeIf(worker ->
-                !changes.incomplete() && worker.nextTurnAt() > time.now() + 2 * WorkerRoster.MERGED_TURNS_MILLIS);
-        workers.addAll(changes.workers());
-        Runnable save = () -> query(center, () -> {
-            workers.forEach(worker -> rows.merge(worker.name(), worker, SimulatedStore::upsert));
-            MarkSaved saved = new MarkSaved(center.id, changes.end(), changes.incomplete());
-            world.cluster.submit(center, key, partition -> saved, marked -> next.run(), next);
-        });
-        if (workers.isEmpty()) {
-            save.run();
-        } else {
-            Runnable again = isLast ? () -> visit(center, center.own().iterator(), true, done) : next;
-            world.cluster.submit(
-                    center, key, partition -> new MarkSaved(center.id, 0, false), marked -> save.run(), again);
+            }
+            return super.join();
         }
     }
 
-    private void query(SimulatedInstance center, Runnable answered) {
-        int millis = world.random.nextInt(time.now() < slowUntil ? 2_000 : 10);
-        center.after(Math.max(0, awayUntil - time.now()) + millis, answered);
-    }
-
-    private static WorkerSnapshot upsert(WorkerSnapshot old, WorkerSnapshot next) {
-        boolean replaces = next.enlistedAt() == old.enlistedAt()
-                ? old.lives() && (!next.lives() || ORDER.compare(next, old) >= 0)
-                : next.enlistedAt() > old.enlistedAt();
-        return replaces ? next : old;
-    }
-
-    private EntryProcessor<Integer, Roster, Boolean> load(int key) {
-        long position = time.now() * 1_000;
-        List<WorkerSnapshot> workers = rows.values().stream()
-                .filter(row -> world.key(row.name()) == key)
-                .map(SimulatedStore::read)
-                .toList();
-        return replica -> {
-            WorkerRoster roster = WorkerRoster.stored(position);
-            workers.forEach(roster::restore);
-            return new LoadRoster(roster).process(replica);
-        };
-    }
-
-    private static WorkerSnapshot read(WorkerSnapshot row) {
-        return new WorkerSnapshot(
-                row.name(),
-                withoutAttempt(task(row)),
-                row.enlistedAt(),
-                row.turns(),
-                row.nextTurnAt(),
-                row.endedAt(),
-                row.cause());
+    @Override
+    public void close() {
+        table.close();
     }
 
     /** The table has no columns for attempts, holds and losses. */

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks what the simulation reports. A change counts as committed when the backup has it. */
@@ -240,7 +241,7 @@ final class WorkerInvariants {
             handedOut.put(attempt.token(), worker);
             require(Invariant.TURN_IS_COMMITTED_ONCE, !side.history.contains(turn(worker)), () -> describe(worker));
             require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !task(worker).paused(), () -> describe(worker));
-            WorkerSnapshot row = world.store.rows.get(worker.name());
+            WorkerSnapshot row = world.settings.awaitStore() ? world.store.row(worker.name()) : null;
             // After a split, the store may hold the state of the other side, which then replaces this one
             boolean isSaved =
                     row != null && (origin(row).stamp() == origin(worker).stamp() || wasDivided(VirtualTime.START));
@@ -447,15 +448,18 @@ final class WorkerInvariants {
         Map<String, WorkerSnapshot> committed = new TreeMap<>();
         world.cluster.main.partitions.forEach(partition -> committed.putAll(partition.committed()));
         if (isGraceful) {
-            world.store.rows.forEach((name, row) -> require(
-                    Invariant.FULL_STOP_LOSES_NOTHING,
-                    !row.lives() || committed.containsKey(name) || changedAfterDrain.contains(name),
-                    () -> describe(row) + " returns"));
+            Stream.of(Role.values())
+                    .map(role -> world.store.row(role.name()))
+                    .filter(Objects::nonNull)
+                    .forEach(row -> require(
+                            Invariant.FULL_STOP_LOSES_NOTHING,
+                            !row.lives() || committed.containsKey(row.name()) || changedAfterDrain.contains(row.name()),
+                            () -> describe(row) + " returns"));
         }
         committed.keySet().removeAll(changedAfterDrain);
         changedAfterDrain.clear();
         committed.forEach((name, worker) -> {
-            WorkerSnapshot row = world.store.rows.get(name);
+            WorkerSnapshot row = world.store.row(name);
             Supplier<String> both = () -> describe(worker) + " is stored as " + describe(row);
             int stored = row == null || !row.lives() ? -1 : origin(row).stamp();
             if (isGraceful) {

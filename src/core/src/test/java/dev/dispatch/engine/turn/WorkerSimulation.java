@@ -108,10 +108,10 @@ public final class WorkerSimulation {
 
     @Nullable
     Throwable run() {
-        Logger logger = (Logger) LoggerFactory.getLogger(getClass().getPackageName());
+        Logger logger = (Logger) LoggerFactory.getLogger("dev.dispatch.engine");
         Level level = logger.getLevel();
-        logger.setLevel(Level.ERROR); // turns fail on purpose
-        try {
+        logger.setLevel(Level.ERROR); // turns and the store fail on purpose
+        try (store) {
             return time.run(this::script);
         } finally {
             logger.setLevel(level);

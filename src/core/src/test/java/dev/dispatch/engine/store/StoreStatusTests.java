@@ -1,16 +1,12 @@
-package dev.dispatch.center.store;
+package dev.dispatch.engine.store;
 
-import static dev.dispatch.center.replay.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.center.replay.HeroRoster;
-import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class StoreStatusTests {
@@ -22,7 +18,7 @@ class StoreStatusTests {
     }
 
     @Test
-    void heroesAreAtRiskWhenTheStoreFailsForLong() {
+    void workersAreAtRiskWhenTheStoreFailsForLong() {
         status.failed("down");
         status.failed("still down");
         assertThat(isSafeAfter(Duration.ofSeconds(20))).isTrue();
@@ -33,14 +29,13 @@ class StoreStatusTests {
     }
 
     @Test
-    void heroesAreAtRiskWhenTheStoreIsFarBehind() {
-        HeroRoster roster = HeroRoster.stored(Superhero.TYPE, 0);
-        roster.enlist(new UUID(0, 0), List.of("Batman"), 0, RULES);
-        status.report(Map.of(0, roster.unsaved(1)), 0, System.nanoTime());
+    void workersAreAtRiskWhenTheStoreIsFarBehind() {
+
+        status.report(Map.of(0, new UnsavedChanges(0, 0, 1, false, false, List.of())), 0, System.nanoTime());
         assertThat(isSafeAfter(Duration.ofSeconds(20))).isTrue();
         assertThat(isSafeAfter(Duration.ofSeconds(31))).isFalse();
 
-        status.report(Map.of(0, HeroRoster.stored(Superhero.TYPE, 0).unsaved(1)), 0, System.nanoTime());
+        status.report(Map.of(0, new UnsavedChanges(1, 1, 1, false, false, List.of())), 0, System.nanoTime());
         assertThat(isSafeAfter(Duration.ofHours(1))).isTrue();
     }
 }

@@ -1,0 +1,231 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.engine.settings.Terms;
+import java.io.File;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.Properties;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.FileSystemUtils;
+import org.sqlite.SQLiteConfig;
+import org.sqlite.SQLiteConfig.SynchronousMode;
+import org.sqlite.SQLiteDataSource;
+import org.sqlite.SQLiteJDBCLoader;
+
+/**
+ * Connections to a store that is not the application's database. Keeps returned connections for the next caller, so one thread needs one
+ * connection. Thread-safe.
+ */
+public final class Connections extends DelegatingDataSource implements AutoCloseable {
+    private final @Nullable StoreFile file;
+    private final Deque<Connection> idle = new ArrayDeque<>();
+
+    /** Counts evictions. A connection of an earlier generation is closed when it is returned. */
+    private int generation;
+
+    private boolean isClosed;
+
+    private Connections(DataSource driver, @Nullable Path file) {
+        super(driver);
+        this.file = file == null ? null : new StoreFile(file, this::evict);
+    }
+
+    /**
+     * Does not connect.
+     *
+     * @throws StartRefusedException if the driver is missing, or the location is unusable
+     */
+    public static Connections to(StoreLocation location, DispatchProperties.Store settings) {
+        return location.file() != null
+                ? sqlite(location.file())
+                : postgresql(String.valueOf(location.url()), settings.username(), settings.password());
+    }
+
+    public static Connections sqlite(Path file) {
+        requireDriver("org.sqlite.JDBC", "dispatch.store.type=sqlite", "org.xerial:sqlite-jdbc");
+        DataSource driver = Sqlite.source(file);
+        StoreFile.createFolder(file);
+        return new Connections(driver, file);
+    }
+
+    public static Connections postgresql(String url, @Nullable String user, @Nullable String password) {
+        requireDriver("org.postgresql.Driver", "dispatch.store.url", "org.postgresql:postgresql");
+        return new Connections(Postgresql.source(url, user, password), null);
+    }
+
+    private static void requireDriver(String type, String setting, String dependency) {
+        if (!ClassUtils.isPresent(type, Connections.class.getClassLoader())) {
+            throw new StartRefusedException(setting + " needs a JDBC driver; add the dependency " + dependency);
+        }
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        int lentIn;
+        Connection kept;
+        synchronized (this) {
+            lentIn = generation;
+            kept = idle.pollFirst();
+        }
+        Connection connection = kept == null ? super.getConnection() : kept;
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            try {
+                return method.getName().equals("close") && keep(connection, lentIn)
+                        ? null
+                        : method.invoke(connection, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
+        };
+        return (Connection)
+                Proxy.newProxyInstance(Connections.class.getClassLoader(), new Class<?>[] {Connection.class}, handler);
+    }
+
+    private synchronized boolean keep(Connection connection, int lentIn) throws SQLException {
+        return !isClosed
+                && lentIn == generation
+                && !connection.isClosed()
+                && connection.getAutoCommit()
+                && idle.offerFirst(connection);
+    }
+
+    /** Replaces all connections by new ones. */
+    public synchronized void evict() {
+        generation++;
+        idle.forEach(JdbcUtils::closeConnection);
+        idle.clear();
+    }
+
+    /** The file of SQLite is complete when the last connection is closed. */
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        evict();
+    }
+
+    Optional<StoreFile> file() {
+        return Optional.ofNullable(file);
+    }
+
+    /** Each driver has a class of its own, which is loaded only when it is used. */
+    private static final class Sqlite {
+        /** The setting of the driver for the folder in which it unpacks the native library. */
+        private static final String LIBRARY_FOLDER = "org.sqlite.tmpdir";
+
+        /** How long an instance waits while another one writes. */
+        private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(10);
+
+        static DataSource source(Path file) {
+            // Early, because the failure of a connection would not say the reason
+            loadLibrary();
+            SQLiteConfig config = new SQLiteConfig();
+            config.setBusyTimeout((int) BUSY_TIMEOUT.toMillis());
+            // A crash of the process loses no commit. One of the machine can lose the last, but damages nothing
+            config.setSynchronous(SynchronousMode.NORMAL);
+            SQLiteDataSource source = new SQLiteDataSource(config);
+            source.setUrl("jdbc:sqlite:" + file);
+            return source;
+        }
+
+        /**
+         * Loads the native library of SQLite, and deletes its file at once: a process that is killed would leave it behind.
+         *
+         * @throws StartRefusedException if the library cannot be unpacked or loaded
+         */
+        private static synchronized void loadLibrary() {
+            String setting = System.getProperty(LIBRARY_FOLDER);
+            String temporary = setting == null ? System.getProperty("java.io.tmpdir") : setting;
+            try {
+                // Windows cannot delete the file of a loaded library; the driver does so at a later start
+                if (System.getProperty("org.sqlite.lib.path") != null || File.separatorChar == '\\') {
+                    SQLiteJDBCLoader.initialize();
+                    return;
+                }
+                Path folder = Files.createTempDirectory(Path.of(temporary), "dispatch-sqlite");
+                System.setProperty(LIBRARY_FOLDER, folder.toString());
+                try {
+                    SQLiteJDBCLoader.initialize();
+                } finally {
+                    if (setting == null) {
+                        System.clearProperty(LIBRARY_FOLDER);
+                    } else {
+                        System.setProperty(LIBRARY_FOLDER, setting);
+                    }
+                    // Not by the path: on NFS, the open library keeps a file in the folder, which is harmless
+                    FileSystemUtils.deleteRecursively(folder.toFile());
+                }
+            } catch (Exception e) {
+                throw new StartRefusedException(Terms.of(
+                                "dispatch.store.type=sqlite: cannot unpack or load the library of SQLite in %s; set -Dorg.sqlite.tmpdir to a folder that "
+                                        + "is writable and not mounted noexec, or set dispatch.store.type=none")
+                        .formatted(temporary));
+            }
+        }
+    }
+
+    private static final class Postgresql {
+        private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+        private static final Duration SOCKET_TIMEOUT = Duration.ofSeconds(30);
+
+        static DataSource source(String url, @Nullable String user, @Nullable String password) {
+            // The driver logs a malformed URL, and the parameters may hold a password
+            boolean malformed =
+                    url.matches("[^?/]*//[^?/]*@.*") || Driver.parseURL(url.replaceAll("\\?.*", ""), null) == null;
+            Properties parameters = malformed ? null : Driver.parseURL(url, defaults());
+            if (parameters == null) {
+                throw new StartRefusedException(
+                        Terms.of("dispatch.store.url=***: must be a URL such as jdbc:postgresql://host:5432/database"));
+            }
+            PGSimpleDataSource source = new PGSimpleDataSource();
+            for (PGProperty property : PGProperty.values()) {
+                source.setProperty(property, property.getOrDefault(parameters));
+            }
+            if (user != null) {
+                source.setUser(user);
+            }
+            if (password != null) {
+                source.setPassword(password);
+            }
+
+            if (source.getLoginTimeout() == 0) {
+                source.setLoginTimeout(
+                        source.getConnectTimeout()); // a frozen server accepts connections, and then says nothing
+            }
+            return source;
+        }
+
+        /** The parameters of a connection to PostgreSQL that the URL can override. */
+        private static Properties defaults() {
+            Properties defaults = new Properties();
+            PGProperty.APPLICATION_NAME.set(defaults, "dispatch");
+            PGProperty.CONNECT_TIMEOUT.set(defaults, (int) CONNECT_TIMEOUT.toSeconds());
+            PGProperty.SOCKET_TIMEOUT.set(defaults, (int) SOCKET_TIMEOUT.toSeconds());
+            PGProperty.TCP_KEEP_ALIVE.set(defaults, true);
+            // If the URL has several hosts, the others accept no writes
+            PGProperty.TARGET_SERVER_TYPE.set(defaults, "preferPrimary");
+            // A pooler such as PgBouncer gives each transaction another session, which lacks statements that were
+            // prepared
+            PGProperty.PREPARE_THRESHOLD.set(defaults, 0);
+            return defaults;
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package dev.dispatch.engine.store;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToIntFunction;
+import java.util.zip.CRC32;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.support.EncodedResource;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.datasource.init.ScriptUtils;
+
+/**
+ * The scripts that create and upgrade tables. Their history has the format of Flyway, with which released versions open the store.
+ *
+ * @param folder below {@code dispatch/db}, with a folder for each {@link Dialect}
+ * @param history the table that lists the applied scripts
+ * @param scripts their names, from version 1 on: "first_one" is {@code V1__first_one.sql}
+ */
+public record Schema(String folder, String history, List<String> scripts) {
+    private static final int TRIES = 20;
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
+    private static final String CREATE_HISTORY = """
+            CREATE TABLE IF NOT EXISTS %s (installed_rank INT NOT NULL PRIMARY KEY, version VARCHAR(50), \
+            description VARCHAR(200) NOT NULL, type VARCHAR(20) NOT NULL, script VARCHAR(1000) NOT NULL, checksum INT, \
+            installed_by VARCHAR(100) NOT NULL, installed_on %s NOT NULL, execution_time INT NOT NULL, success BOOLEAN NOT NULL)""";
+
+    private static final String RECORD = """
+            INSERT INTO %1$s (installed_rank, version, description, type, script, checksum, installed_by, execution_time, success) \
+            SELECT coalesce(max(installed_rank), 0) + 1, ?, ?, 'SQL', ?, ?, 'dispatch', 0, true FROM %1$s""";
+
+    public int latest() {
+        return scripts.size();
+    }
+
+    /**
+     * The latest version in the history, which must exist; 0 if it is empty.
+     *
+     * @throws StoreException permanent if a newer version of Dispatch has written it
+     */
+    public int version(Database database, JdbcTemplate jdbc) {
+        int version = JdbcClient.create(jdbc)
+                .sql("SELECT coalesce(max(CAST(version AS INTEGER)), 0) FROM " + history + " WHERE success")
+                .query(Integer.class)
+                .single();
+        if (version > latest()) {
+            throw database.refusal(
+                    "was written by a newer version of Dispatch (schema %d, this one knows %d); start that version, or"
+                            .formatted(version, latest()));
+        }
+        return version;
+    }
+
+    /**
+     * Runs the missing scripts in one transaction. Instances that do so at the same time wait for each other.
+     *
+     * @param present tells the version of the tables, when no other instance can change it
+     */
+    public void upgrade(Database database, ToIntFunction<JdbcTemplate> present) {
+        prepare(database);
+        database.write(jdbc -> {
+            database.dialect.lockSchema(jdbc);
+            jdbc.execute(CREATE_HISTORY.formatted(history, database.dialect.timestamp));
+            int recorded = version(database, jdbc);
+            for (int version = present.applyAsInt(jdbc) + 1; version <= latest(); version++) {
+                String name = scripts.get(version - 1);
+                String file = "V%s__%s.sql".formatted(version, name);
+                String path = String.join(
+                        "/", "dispatch/db", folder, database.dialect.name().toLowerCase(Locale.ROOT), file);
+                EncodedResource script = new EncodedResource(
+                        new ClassPathResource(path, Schema.class.getClassLoader()), StandardCharsets.UTF_8);
+                jdbc.execute((ConnectionCallback<Connection>) connection -> {
+                    ScriptUtils.executeSqlScript(connection, script);
+                    return connection;
+                });
+                if (version > recorded) {
+                    jdbc.update(
+                            RECORD.formatted(history),
+                            String.valueOf(version),
+                            name.replace('_', ' '),
+                            file,
+                            checksum(script));
+                }
+            }
+            return recorded;
+        });
+    }
+
+    /** Tries several times: SQLite does not wait for another instance that changes the mode of the file. */
+    private static void prepare(Database database) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                database.query(jdbc -> {
+                    database.dialect.prepare(jdbc, database.place);
+                    return jdbc;
+                });
+                return;
+            } catch (StoreException failure) {
+                if (attempt == TRIES || failure.isPermanent()) {
+                    throw failure;
+                }
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        }
+    }
+
+    private static int checksum(EncodedResource script) {
+        try {
+            CRC32 sum = new CRC32();
+            script.getContentAsString().lines().forEach(line -> sum.update(line.getBytes(StandardCharsets.UTF_8)));
+            return (int) sum.getValue();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.settings.Terms;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Loads this instance's rosters from a table, and saves their changes, on a thread of its own. A failure of the store delays no turn; the
+ * loop tries again after a backoff. If the store loses rows, the loop saves all workers again.
+ */
+public final class StoreLoop {
+    /** What {@link #step} returns after the last save. */
+    public static final long DONE = -1;
+
+    private static final long PAUSE_MILLIS = 400;
+    private static final long PAUSE_IF_AWAITED_MILLIS = 20;
+    private static final long MIN_BACKOFF_MILLIS = 500;
+    private static final long MAX_BACKOFF_MILLIS = 4_000;
+    private static final long POLL_MILLIS = 5;
+    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Limit for the last save. A process is usually killed 30 s after the signal to stop. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Logger log = LoggerFactory.getLogger(StoreLoop.class);
+
+    private final StoreTable table;
+    private final StoredRosters rosters;
+    private final StoreStatus status;
+    private final ErrorHandler failures;
+    private final InstantSource clock;
+    private final LongSupplier nanoTime;
+    private final Thread thread = new Thread(this::run, "worker-store");
+    private long backoffMillis;
+    private boolean isOpen;
+    private boolean isSuspect = true;
+    private boolean hasLostRows;
+    private long checkedAt;
+    private volatile long pauseMillis = PAUSE_MILLIS;
+    private volatile boolean isStopping;
+
+    /** The rosters that this instance owned at this {@code nanoTime} are loaded. */
+    private volatile long loadedAsOf;
+
+    public StoreLoop(
+            StoreTable table, StoreStatus status, ErrorHandler failures, InstantSource clock, LongSupplier nanoTime) {
+        this.table = table;
+        this.rosters = new StoredRosters(table, clock, this::recordProgress);
+        this.status = status;
+        this.failures = failures;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.loadedAsOf = nanoTime.getAsLong();
+        thread.setDaemon(true);
+    }
+
+    /**
+     * Opens the table, before {@link #start}. A database that does not answer is tried again later.
+     *
+     * @throws StartRefusedException if somebody must mend the store first
+     */
+    public void open() {
+        try {
+            table.open();
+            isOpen = true;
+        } catch (StoreException e) {
+            if (e.isPermanent()) {
+                throw new StartRefusedException(String.valueOf(e.getMessage()));
+            }
+            status.failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Starts the thread. Until {@link #serve}, it only maintains the table. */
+    public void start() {
+        recordProgress();
+        thread.start();
+    }
+
+    /**
+     * Has the loop load and save the rosters of these kinds.
+     *
+     * @param isAwaited whether turns or callers wait for the store
+     */
+    public void serve(Map<String, Rosters> kinds, boolean isAwaited) {
+        pauseMillis = isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+        rosters.serve(kinds);
+        LockSupport.unpark(thread);
+    }
+
+    /**
+     * Blocks until the rosters that this instance owns are loaded. Returns earlier if the store fails, stops, or makes no progress for 30 s, or
+     * if this thread is interrupted.
+     */
+    void awaitLoaded() {
+        long start = nanoTime.getAsLong();
+        if (rosters.own().isEmpty()) {
+            return;
+        }
+        LockSupport.unpark(thread);
+        while (loadedAsOf - start < 0
+                && !isStopping
+                && status.isProgressing(nanoTime.getAsLong())
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+    }
+
+    /** Saves the rest, and ends the thread. */
+    public void stop() {
+        isStopping = true;
+        LockSupport.unpark(thread);
+        try {
+            thread.join(FLUSH_TIMEOUT.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (thread.isAlive()) {
+            log.error(
+                    Terms.of(
+                            "Could not save the last changes ({}) within {} s; they are lost unless another instance stays"),
+                    status.unsaved(),
+                    FLUSH_TIMEOUT.toSeconds());
+            abort();
+        }
+    }
+
+    /** Ends the thread without a last save. */
+    public void abort() {
+        thread.interrupt();
+    }
+
+    private void run() {
+        long pause = 0;
+        while (pause != DONE && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+            pause = Thread.currentThread().isInterrupted() ? DONE : step(isStopping);
+        }
+    }
+
+    /**
+     * Loads and saves once. The thread calls this, or a simulator in its place.
+     *
+     * @param isLast whether the instance stops
+     * @return the pause until the next step in milliseconds, or {@link #DONE}
+     */
+    public long step(boolean isLast) {
+        try {
+            isSuspect |= isLast; // somebody may have deleted the file just before
+            boolean hasMore = loadAndSave(isLast);
+            if (isLast && !hasMore && !table.replaysTurns()) {
+                rosters.saveRest();
+            }
+            status.succeeded();
+            recordProgress();
+            backoffMillis = 0;
+            if (hasMore) {
+                return 0;
+            }
+            return isLast ? DONE : pauseMillis;
+        } catch (StoreException e) {
+            isOpen = false;
+            backoffMillis = Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * backoffMillis));
+            if (!Thread.currentThread().isInterrupted()) { // else the stop no longer waits, and has said so
+                status.failed(String.valueOf(e.getMessage()));
+            }
+        } catch (RuntimeException | Error e) {
+            backoffMillis = MIN_BACKOFF_MILLIS;
+            failures.handleError(e);
+        }
+        isSuspect = true;
+        if (!isLast) {
+            return backoffMillis;
+        }
+        boolean losesNothing = table.replaysTurns() && status.unsaved() == 0 && !hasLostRows && !rosters.hasStale();
+        return losesNothing ? DONE : MIN_BACKOFF_MILLIS;
+    }
+
+    /** Returns whether there is more to save. */
+    private boolean loadAndSave(boolean isLast) {
+        long start = nanoTime.getAsLong();
+        Set<RosterId> own = rosters.own();
+        Map<RosterId, UnsavedChanges> unsaved = rosters.findUnsaved(own, 0);
+        status.report(unsaved, rosters.retain(unsaved.keySet()), start);
+        if (isSuspect || isCheckDue()) {
+            check(own, unsaved.keySet());
+        }
+        Set<RosterId> missing = new HashSet<>(own);
+        missing.removeAll(unsaved.keySet());
+        if (!isLast && !missing.isEmpty()) {
+            rosters.load(missing, () -> isStopping);
+        }
+        loadedAsOf = start;
+        rosters.retryRejected(isLast);
+        return rosters.saveNext(unsaved, this::isCheckDue);
+    }
+
+    private boolean isCheckDue() {
+        return nanoTime.getAsLong() - checkedAt >= CHECK_NANOS;
+    }
+
+    /** Maintains the table, and checks that the store still has what was saved. */
+    private void check(Set<RosterId> own, Set<RosterId> loaded) {
+        long start = nanoTime.getAsLong();
+        if (table.database().dataSource instanceof Connections connections) {
+            connections
+                    .file()
+                    .ifPresent(file -> file.reopenIfReplaced(table.createsFile(own), () -> {
+                        hasLostRows = true;
+                        isOpen = false;
+                    }));
+        }
+        if (!isOpen) {
+            table.open();
+            isOpen = true;
+        }
+        rosters.refresh(table.maintain(loaded, clock.millis()));
+        if (rosters.hasLostWitness(loaded)) {
+            log.warn("{} has lost rows; saving all again", table.database().place);
+            hasLostRows = true;
+        }
+        if (hasLostRows) {
+            rosters.refresh(loaded);
+            hasLostRows = false;
+        }
+        checkedAt = start;
+        isSuspect = false;
+    }
+
+    private void recordProgress() {
+        status.keptUp(nanoTime.getAsLong());
+    }
+}

@@ -1,0 +1,56 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/** The table that a {@link StoreLoop} loads and saves. Only that loop calls it. Every method can throw a {@link StoreException}. */
+public interface StoreTable {
+    /** The row of an ended worker is kept and loaded for this long. No late command, save or merge needs an older one. */
+    long ENDS_MILLIS = 3_600_000;
+
+    /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
+    long POSITIONS_PER_MILLI = 1_000;
+
+    Database database();
+
+    /** Creates or upgrades the tables, or refuses the store. Called again after each failure. */
+    void open();
+
+    /**
+     * Does periodic work, once a second and after each failure.
+     *
+     * @param loaded the rosters that this instance owns and has loaded
+     * @return those of them to save whole
+     */
+    Set<RosterId> maintain(Set<RosterId> loaded, long now);
+
+    /** Whether this instance, which owns these rosters, creates a deleted file again. Only one instance may. */
+    boolean createsFile(Set<RosterId> own);
+
+    /** Whether a cold start replays the turns that rosters do not list as changes. If not, a stop saves them. */
+    boolean replaysTurns();
+
+    /** How many rows to save at once. */
+    int batchSize();
+
+    /** Builds rosters, and passes them on in any portions and threads. The receiver returns how many workers it has restored. */
+    void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver);
+
+    /** See {@link Database#save}. */
+    Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers);
+
+    /** The latest worker of a name, alive or not. */
+    Optional<WorkerSnapshot> find(RosterId roster, String name);
+
+    /**
+     * Ends the workers that live in the store, but not in the cluster. Those that enlisted at or after {@code now} go on.
+     *
+     * @param living the names of the workers that live in the cluster, and when they enlisted
+     */
+    void endMissing(RosterId roster, Map<String, Long> living, long now);
+}
