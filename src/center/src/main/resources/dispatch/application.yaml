@@ -134,6 +134,4 @@ logging:
     com.hazelcast.security: ${logging.hidden:off} # a cluster does not admit a center; HazelcastConfiguration logs one line
     org.springframework.web.servlet.PageNotFound: ${logging.hidden:off} # bad requests; the client gets the error
     org.springframework.web.socket.messaging.StompSubProtocolHandler: ${logging.hidden:off} # the same
-    com.zaxxer.hikari: ${logging.hidden:off} # StoreStatus logs a failure when its reason changes
-    org.flywaydb: ${logging.hidden:off} # the same
-    org.sqlite: ${logging.hidden:off} # its library cannot be loaded; StoreConfiguration refuses the start in one line
+    org.sqlite: ${logging.hidden:off} # its library cannot be loaded; Connections refuses the start in one line
