@@ -3,6 +3,7 @@ package dev.dispatch.center.store;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.StateType;
+import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.Database;
 import dev.dispatch.engine.store.Dialect;
@@ -11,6 +12,9 @@ import dev.dispatch.engine.store.Row;
 import dev.dispatch.engine.store.Schema;
 import dev.dispatch.engine.store.StoreException;
 import dev.dispatch.engine.store.StoreTable;
+import dev.dispatch.engine.store.Upsert;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -18,7 +22,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -39,19 +45,30 @@ class HeroDatabase extends Database {
 
     private static final int DELETE_SIZE = 100_000;
 
+    /** The columns of the state follow these. */
+    private static final String COLUMNS = "roster, name, run, enlisted_at, turns, next_turn_at, ended_at, ended_by";
+
+    private static final String UNKNOWN = "UNKNOWN";
+
     /** A hero with the number of the run in which it was stored. */
     record Stored(int run, WorkerSnapshot hero) {}
 
     private final String cluster;
     private final StateType<?> states;
-    private final HeroRows table;
+    private final RecordColumns state;
+    private final Upsert upsert;
     private final RunTable runs;
 
     HeroDatabase(DataSource dataSource, Dialect dialect, String place, String cluster, Kind<?> kind) {
         super(dataSource, dialect, place);
         this.cluster = cluster;
         this.states = kind.states();
-        this.table = new HeroRows(states.type());
+        this.state = new RecordColumns(states.type());
+        this.upsert = new Upsert(
+                "heroes",
+                COLUMNS + ", " + String.join(", ", state.names()),
+                2,
+                "coalesce(old.ended_by, 'UNKNOWN') = 'UNKNOWN' AND (excluded.ended_at IS NOT NULL OR excluded.turns >= old.turns)");
         this.runs = new RunTable(this, kind);
     }
 
@@ -106,8 +123,34 @@ class HeroDatabase extends Database {
 
     /** Saves heroes as they are in a run, and returns those that the database rejects, with the reasons. */
     Map<Row, String> save(int run, Map<RosterId, List<WorkerSnapshot>> heroes) {
-        return save(
-                heroes, SAVE_SIZE, table.upsert, row -> table.row(row.roster().key(), run, row.worker()));
+        return save(heroes, SAVE_SIZE, upsert, row -> values(row.roster().key(), run, row.worker()));
+    }
+
+    private @Nullable Object[] values(int roster, int run, WorkerSnapshot worker) {
+        return Stream.concat(
+                        Stream.of(
+                                roster,
+                                worker.name(),
+                                run,
+                                worker.enlistedAt(),
+                                worker.turns(),
+                                worker.nextTurnAt(),
+                                worker.lives() ? null : worker.endedAt(),
+                                worker.lives() ? null : Objects.toString(worker.cause(), UNKNOWN)),
+                        state.values(worker.state()))
+                .toArray();
+    }
+
+    private WorkerSnapshot hero(ResultSet row) throws SQLException {
+        String endedBy = row.getString(8);
+        return new WorkerSnapshot(
+                row.getString(2),
+                (Record) state.read(row, 9),
+                row.getLong(4),
+                row.getInt(5),
+                row.getLong(6),
+                row.getLong(7),
+                endedBy == null || endedBy.equals(UNKNOWN) ? null : Cause.valueOf(endedBy));
     }
 
     /**
@@ -150,10 +193,10 @@ class HeroDatabase extends Database {
             before = heroes.size();
             String last = before == 0 ? "" : heroes.get(before - 1).hero().name();
             heroes.addAll(read(jdbc -> jdbc.query(
-                    table.select
+                    upsert.select()
                             + "WHERE roster = ? AND name > ? AND (ended_at IS NULL OR ended_at >= ? OR enlisted_at >= ?) "
                             + "ORDER BY name LIMIT ?",
-                    (row, index) -> new Stored(row.getInt(3), table.read(row)),
+                    (row, index) -> new Stored(row.getInt(3), hero(row)),
                     roster,
                     last,
                     now - StoreTable.ENDS_MILLIS,
@@ -165,8 +208,8 @@ class HeroDatabase extends Database {
 
     /** The latest hero of that name, alive or not. */
     Optional<WorkerSnapshot> find(int roster, String name) {
-        String select = table.select + "WHERE roster = ? AND name = ?";
-        return read(jdbc -> jdbc.query(select, (row, index) -> table.read(row), roster, name)).stream()
+        String select = upsert.select() + "WHERE roster = ? AND name = ?";
+        return read(jdbc -> jdbc.query(select, (row, index) -> hero(row), roster, name)).stream()
                 .findFirst();
     }
 
@@ -177,18 +220,13 @@ class HeroDatabase extends Database {
      * @param enlistedBefore later heroes go on
      */
     void endMissing(int roster, Map<String, Long> living, long enlistedBefore, long endedAt) {
-        List<Object[]> ends = read(jdbc -> jdbc.query(
-                "SELECT name, enlisted_at FROM heroes WHERE roster = ? AND ended_at IS NULL AND enlisted_at < ?",
-                (row, index) -> new Object[] {endedAt, roster, row.getString(1), row.getLong(2)},
-                roster,
-                enlistedBefore));
-        ends.removeIf(end -> Objects.equals(living.get(end[2]), end[3]));
-        if (!ends.isEmpty()) {
-            write(jdbc -> jdbc.batchUpdate(
-                    "UPDATE heroes SET ended_at = ?, ended_by = 'UNKNOWN' "
-                            + "WHERE roster = ? AND name = ? AND enlisted_at = ? AND ended_at IS NULL",
-                    ends));
-        }
+        endMissing(
+                "heroes",
+                "roster = ?",
+                List.of(roster),
+                "ended_by = 'UNKNOWN', ended_at = " + endedAt,
+                living,
+                enlistedBefore);
     }
 
     /**

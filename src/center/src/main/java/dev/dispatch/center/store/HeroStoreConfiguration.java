@@ -18,7 +18,7 @@ import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 class HeroStoreConfiguration {
     @Bean
     MemberConfigCustomizer runData() {
-        return config -> config.addMapConfig(new MapConfig(ClusterRun.MAP).setBackupCount(MapConfig.MAX_BACKUP_COUNT));
+        return config -> config.addMapConfig(new MapConfig(HeroTable.MAP).setBackupCount(MapConfig.MAX_BACKUP_COUNT));
     }
 
     /** Not used without a store: beans are fixed when the jar is built, and only the settings say whether there is one. */

@@ -1,8 +1,13 @@
 package dev.dispatch.center.store;
 
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.center.registry.HeroEvent;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.settings.CenterProperties;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -17,6 +22,7 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,14 +32,28 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
-/** The heroes and the runs of the cluster, as the {@link StoreLoop} sees them. */
+/**
+ * The heroes as the {@link StoreLoop} sees them, and the present {@link Run} of the cluster. While that run lasts, each center reports in the
+ * store that the cluster is alive, and the oldest one deletes heroes that ended long ago.
+ */
 @Component
 class HeroTable implements StoreTable {
+    /** The map with the number of the present run. */
+    static final String MAP = "runs";
+
+    private static final String PRESENT = "current";
+
+    private static final long CLEANUP_MILLIS = 60_000;
+
+    /** Bounds the store: of 100,000 mortals, some 900 end each second. */
+    private static final int MAX_ENDED = 1_000_000;
+
     /** Heroes are saved again after the time of so many turns. A cold start replays the turns since then. */
     private static final int TURNS_BETWEEN_REFRESHES = 1_000;
 
@@ -42,33 +62,48 @@ class HeroTable implements StoreTable {
 
     private static final Logger log = LoggerFactory.getLogger(HeroTable.class);
 
+    private final IMap<String, Integer> numbers;
     private final Rosters rosters;
-    private final ClusterRun run;
+    private final Instances centers;
     private final HeroDatabase database;
     private final Kind<?> kind;
+    private final InstantSource clock;
+    private final CenterProperties.Store settings;
     private final boolean resumes;
     private final ApplicationEventPublisher events;
     private final AtomicInteger restored = new AtomicInteger();
+    private @Nullable Run run;
+
+    /** All runs that the store had at the last heartbeat. */
+    private List<Run> known = List.of();
+
+    private boolean announced;
+    private long cleanedAt;
     private long refreshedAt;
 
     /** Is told why the store refuses this center. */
-    volatile Consumer<StoreException> onRefusal = refusal -> {};
+    volatile Consumer<String> onRefusal = reason -> {};
 
     HeroTable(
+            HazelcastInstance hazelcast,
             Rosters rosters,
-            ClusterRun run,
+            Instances centers,
             HeroDatabase database,
             Kind<?> kind,
             InstantSource clusterClock,
             CenterProperties properties,
             ApplicationEventPublisher events) {
+        this.numbers = hazelcast.getMap(MAP);
         this.rosters = rosters;
-        this.run = run;
+        this.centers = centers;
         this.database = database;
         this.kind = kind;
-        this.resumes = properties.store().afterOutage() == CenterProperties.AfterOutage.RESUME;
-        this.refreshedAt = clusterClock.millis();
+        this.clock = clusterClock;
+        this.settings = properties.store();
+        this.resumes = settings.afterOutage() == CenterProperties.AfterOutage.RESUME;
         this.events = events;
+        this.cleanedAt = clusterClock.millis();
+        this.refreshedAt = cleanedAt;
     }
 
     @Override
@@ -76,23 +111,120 @@ class HeroTable implements StoreTable {
         return database;
     }
 
+    /** Joins the run of the other centers, or begins a new one after a cold start. */
     @Override
     public void open() {
         try {
-            run.open();
+            if (run == null) {
+                database.migrate();
+                // After a long outage of the store, its last sign of life is old although the cluster is up
+                Integer present = numberAtOtherCenters();
+                run = present != null
+                        ? join(present)
+                        : database.runs()
+                                .open(clock::millis, kind, rosters.all().size(), resumes, settings.acceptRules());
+            }
         } catch (StoreException e) {
             if (e.isPermanent()) {
-                onRefusal.accept(e);
+                onRefusal.accept(String.valueOf(e.getMessage()));
             }
             throw e;
         }
     }
 
+    private Run run() {
+        return Objects.requireNonNull(run);
+    }
+
+    private Run join(int number) {
+        return database.runs().all().stream()
+                .filter(run -> run.number() == number)
+                .findFirst()
+                .orElseThrow(() -> new StoreException(
+                        "%s is not the store of the running cluster; set DISPATCH_STORE_FILE or DISPATCH_STORE_URL to that of its centers"
+                                .formatted(database.place),
+                        true));
+    }
+
+    /** Null if no other center has loaded heroes. */
+    private @Nullable Integer numberAtOtherCenters() {
+        try {
+            return numbers.get(PRESENT);
+        } catch (NoDataMemberInClusterException e) {
+            return null;
+        }
+    }
+
+    /** Whether this center can leave without losing heroes: no center has loaded any, or an older one stays. */
+    boolean canLeave() {
+        return numberAtOtherCenters() == null || !isOldest();
+    }
+
+    /** Whether this is the oldest of the centers that stay, or of all if none stays. */
+    private boolean isOldest() {
+        List<Instance> all = centers.all();
+        return all.stream()
+                .filter(center -> center.state() == Instance.State.ACTIVE)
+                .findFirst()
+                .or(() -> all.stream().findFirst())
+                .filter(Instance::self)
+                .isPresent();
+    }
+
+    /** Tells centers that start later which run they join. Possible only with rosters: a map needs a data member. */
+    private void announce() {
+        if (!announced) {
+            numbers.set(PRESENT, run().number());
+            announced = true;
+        }
+    }
+
+    /**
+     * Reports in the store that the cluster is alive. If this center was frozen while the others stopped and started again, it continues in
+     * their run. If the tables or the run are gone, it creates them again.
+     */
+    private void heartbeat() {
+        database.migrate();
+        List<Run> all = database.runs().all();
+        if (all.stream().noneMatch(run()::isSame)) {
+            restore(all);
+            all = database.runs().all();
+        }
+        known = all;
+        Run latest = all.get(all.size() - 1);
+        if (latest.number() > run().number()) {
+            run = latest;
+            announced = false;
+        }
+        if (centers.areEnough()) {
+            database.runs().alive(run().number(), clock.millis());
+        }
+    }
+
+    /** Adds the runs that are missing, but only to an empty store or an older copy of the present one. */
+    private void restore(List<Run> found) {
+        if (known.isEmpty() || !found.stream().allMatch(each -> known.stream().anyMatch(each::isSame))) {
+            throw new StoreException(
+                    "%s is not the store of the running cluster; restore that one, or stop all centers and start them again"
+                            .formatted(database.place),
+                    false);
+        }
+        database.runs().restore(known);
+    }
+
     /** Refreshes each roster once in the time of a thousand turns, at different times for most rosters. */
     @Override
     public Set<RosterId> maintain(Set<RosterId> loaded, long now) {
-        run.heartbeat();
-        run.announce(!loaded.isEmpty());
+        heartbeat();
+        if (loaded.isEmpty()) {
+            announced = false; // the number is gone if all active centers are lost while this one is drained
+            return Set.of();
+        }
+        announce();
+        if (Math.abs(now - cleanedAt) >= CLEANUP_MILLIS && isOldest()) {
+            database.deleteEnded(now - settings.retention().toMillis(), MAX_ENDED, now - ENDS_MILLIS);
+            cleanedAt = now;
+        }
         long period = TURNS_BETWEEN_REFRESHES * kind.turnInterval().toMillis();
         Set<RosterId> due = new HashSet<>(loaded);
         due.removeIf(id -> {
@@ -105,7 +237,7 @@ class HeroTable implements StoreTable {
 
     @Override
     public boolean createsFile(Set<RosterId> own) {
-        return run.isOldest();
+        return isOldest();
     }
 
     @Override
@@ -120,7 +252,7 @@ class HeroTable implements StoreTable {
 
     @Override
     public void load(Set<RosterId> ids, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
-        run.announce(true);
+        announce();
         long start = System.nanoTime();
         forEach(ids, id -> restored.addAndGet(receiver.applyAsInt(Map.of(id, database.load(id.key(), now, resumes)))));
         int heroes = restored.getAndSet(0);
@@ -149,7 +281,7 @@ class HeroTable implements StoreTable {
 
     @Override
     public Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> heroes) {
-        return database.save(run.number(), heroes);
+        return database.save(run().number(), heroes);
     }
 
     @Override

@@ -35,7 +35,6 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
     StoreLifecycle(
             Rosters rosters,
             HeroTable table,
-            ClusterRun run,
             StoreStatus status,
             DispatchProperties properties,
             TaskFailures failures,
@@ -44,10 +43,10 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
         this.rosters = rosters;
         this.loop = new StoreLoop(table, status, failures.of("store"), clusterClock, System::nanoTime);
         this.settings = properties.store();
-        table.onRefusal = refusal -> {
-            if (running && run.canLeave()) {
+        table.onRefusal = reason -> {
+            if (running && table.canLeave()) {
                 running = false;
-                events.publishEvent(new StartRefusedException(String.valueOf(refusal.getMessage())));
+                events.publishEvent(new StartRefusedException(reason));
                 loop.abort();
             }
         };

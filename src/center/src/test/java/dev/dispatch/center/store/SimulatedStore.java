@@ -96,13 +96,7 @@ public final class SimulatedStore {
             Rosters rosters = registry.rosters();
             Instances centers = registry.centers();
             CenterProperties settings = resumes ? RESUMING : CATCHING_UP;
-            ClusterRun run = new ClusterRun(hazelcast, rosters, centers, rules, clock, settings, own) {
-                @Override
-                long nanoTime() {
-                    return 0;
-                }
-            };
-            HeroTable table = new HeroTable(rosters, run, own, rules, clock, settings, event -> {}) {
+            HeroTable table = new HeroTable(hazelcast, rosters, centers, own, rules, clock, settings, event -> {}) {
                 @Override
                 void forEach(Set<RosterId> ids, Consumer<RosterId> action) {
                     new TreeSet<>(ids).forEach(action); // threads of its own would not be simulated

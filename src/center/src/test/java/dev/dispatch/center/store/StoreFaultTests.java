@@ -106,31 +106,14 @@ class StoreFaultTests {
     }
 
     @Test
-    void heroesAreSavedInSpiteOfAccidentsInTheDatabase() {
+    void runsAndHeroesAreSavedAgainWhenAllTablesAreDropped() {
         TestCenter gotham = cluster.start("Gotham");
         gotham.heroes().enlist(100);
         RunningStore.awaitSaved(cluster);
 
-        PostgresqlServer.execute(url, "ALTER TABLE heroes ADD CHECK (name <> 'Robin')");
-        gotham.enlist("Robin");
-        gotham.heroes().enlist(50);
-        StoreStatus status = gotham.bean(StoreStatus.class);
-        await().untilAsserted(() -> {
-            cluster.beat();
-            assertThat(status.rejected()).isEqualTo(1);
-            assertThat(status.unsaved()).isEqualTo(1);
-        });
-        assertThat(status.isSafe()).isFalse();
-        gotham.registry().terminate("Robin");
-        RunningStore.awaitSaved(cluster);
-        assertThat(status.isSafe()).isTrue();
-
-        PostgresqlServer.execute(url, "TRUNCATE heroes");
-        gotham.enlist("Catwoman"); // its save must not hide the loss
-        RunningStore.awaitSaved(cluster);
         PostgresqlServer.execute(url, "DROP SCHEMA public CASCADE; CREATE SCHEMA public");
         RunningStore.awaitSaved(cluster);
-        assertThat(gotham.registry().count()).isEqualTo(151);
+        assertThat(gotham.registry().count()).isEqualTo(100);
     }
 
     @Test

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -187,6 +188,23 @@ public abstract class Database {
             return Dialect.message(cause);
         }
         throw failure;
+    }
+
+    /** Changes the rows of a roster that live and have enlisted before a time, but are not among the {@code living}. */
+    protected final void endMissing(
+            String table, String roster, List<?> key, String change, Map<String, Long> living, long before) {
+        String where = " WHERE %s AND ended_at IS NULL AND enlisted_at < %s".formatted(roster, before);
+        List<Object[]> ends = new ArrayList<>();
+        Map<String, Long> stored = new TreeMap<>(); // in the order of a save
+        query(jdbc -> jdbc.query(
+                "SELECT name, enlisted_at FROM " + table + where,
+                (row, index) -> stored.put(row.getString(1), row.getLong(2)) == null,
+                key.toArray()));
+        stored.entrySet().removeAll(living.entrySet());
+        stored.forEach((name, at) ->
+                ends.add(Stream.concat(key.stream(), Stream.of(name, at)).toArray()));
+        write(jdbc -> jdbc.batchUpdate(
+                "UPDATE " + table + " SET " + change + where + " AND name = ? AND enlisted_at = ?", ends));
     }
 
     /** Deletes old rows, and returns how many. If the database rejects that, such as because of a foreign key, saves still go on. */

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.PreparedStatementCallback;
 
@@ -20,22 +21,6 @@ public enum Dialect {
             "SELECT name FROM sqlite_master WHERE type = 'table'",
             "",
             "TEXT DEFAULT (strftime('%Y-%m-%d %H:%M:%f', 'now'))") {
-        // Result codes. The driver's constants would make it a dependency of applications with PostgreSQL
-        private static final int ERROR = 1;
-        private static final int PERM = 3;
-        private static final int BUSY = 5;
-        private static final int TABLE_LOCKED = 6;
-        private static final int READONLY = 8;
-        private static final int IOERR = 10;
-        private static final int CORRUPT = 11;
-        private static final int FULL = 13;
-        private static final int CANTOPEN = 14;
-        private static final int TOOBIG = 18;
-        private static final int CONSTRAINT = 19;
-        private static final int MISMATCH = 20;
-        private static final int AUTH = 23;
-        private static final int NOTADB = 26;
-
         @Override
         Optional<String> defect(JdbcTemplate jdbc, @Nullable String table) {
             return jdbc
@@ -49,12 +34,19 @@ public enum Dialect {
         /** Readers and a writer do not wait for each other in this mode. The file keeps it. */
         @Override
         void prepare(JdbcTemplate jdbc, String place) {
-            jdbc.execute("PRAGMA journal_mode = WAL");
+            try {
+                jdbc.execute("PRAGMA journal_mode = WAL");
+            } catch (DataAccessException e) {
+                // SQLite does not wait for another instance that is making the same change
+                if (!(e.getCause() instanceof SQLException cause && LOCKED.equals(remedy(cause)))) {
+                    throw e;
+                }
+            }
         }
 
         @Override
         void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
-            List<String> parameters = Collections.nCopies(table.columns().size(), "?");
+            List<String> parameters = Collections.nCopies(table.names().size(), "?");
             jdbc.execute(table.sql("VALUES", parameters), (PreparedStatementCallback<int[]>) statement -> {
                 for (@Nullable Object[] row : rows) {
                     for (int column = 0; column < row.length; column++) {
@@ -68,14 +60,11 @@ public enum Dialect {
 
         @Override
         boolean rejectsRow(SQLException failure) {
-            return switch (code(failure)) {
-                case CONSTRAINT, MISMATCH, TOOBIG, ERROR -> true;
-                default -> false;
-            };
+            return Set.of(1, 18, 19, 20).contains(code(failure)); // ERROR, TOOBIG, CONSTRAINT, MISMATCH
         }
 
+        /** The upper bits have details. The driver's constants would make it a dependency of applications with PostgreSQL. */
         private int code(SQLException failure) {
-            // The upper bits have details
             return failure.getErrorCode() & 0xFF;
         }
 
@@ -83,12 +72,12 @@ public enum Dialect {
         @Nullable
         String remedy(SQLException failure) {
             return switch (code(failure)) {
-                case NOTADB -> "%s is no SQLite database; move it away or set dispatch.store.file";
-                case CORRUPT -> DAMAGED;
-                case FULL -> DISK_FULL;
-                case READONLY, PERM, AUTH, CANTOPEN -> NOT_WRITABLE;
-                case IOERR -> "%s cannot be read or written (%s); check its disk";
-                case BUSY, TABLE_LOCKED -> LOCKED;
+                case 26 -> "%s is no SQLite database; move it away or set dispatch.store.file";
+                case 11 -> DAMAGED;
+                case 13 -> DISK_FULL;
+                case 3, 8, 14, 23 -> NOT_WRITABLE;
+                case 10 -> "%s cannot be read or written (%s); check its disk";
+                case 5, 6 -> LOCKED;
                 default -> null;
             };
         }
@@ -121,8 +110,7 @@ public enum Dialect {
         /** By one statement with an array for each column, which is faster than a batch. */
         @Override
         void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
-            List<@Nullable Object[]> columns = IntStream.range(
-                            0, table.columns().size())
+            List<@Nullable Object[]> columns = IntStream.range(0, table.names().size())
                     .mapToObj(column -> rows.stream().map(row -> row[column]).toArray())
                     .toList();
             // The database converts numbers and nulls to the type of the column

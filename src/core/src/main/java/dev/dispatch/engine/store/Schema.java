@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToIntFunction;
 import java.util.zip.CRC32;
 import org.springframework.core.io.ClassPathResource;
@@ -25,9 +23,6 @@ import org.springframework.jdbc.datasource.init.ScriptUtils;
  * @param scripts their names, from version 1 on: "first_one" is {@code V1__first_one.sql}
  */
 public record Schema(String folder, String history, List<String> scripts) {
-    private static final int TRIES = 20;
-    private static final Duration PAUSE = Duration.ofMillis(250);
-
     private static final String CREATE_HISTORY = """
             CREATE TABLE IF NOT EXISTS %s (installed_rank INT NOT NULL PRIMARY KEY, version VARCHAR(50), \
             description VARCHAR(200) NOT NULL, type VARCHAR(20) NOT NULL, script VARCHAR(1000) NOT NULL, checksum INT, \
@@ -65,7 +60,10 @@ public record Schema(String folder, String history, List<String> scripts) {
      * @param present tells the version of the tables, when no other instance can change it
      */
     public void upgrade(Database database, ToIntFunction<JdbcTemplate> present) {
-        prepare(database);
+        database.query(jdbc -> {
+            database.dialect.prepare(jdbc, database.place);
+            return jdbc;
+        });
         database.write(jdbc -> {
             database.dialect.lockSchema(jdbc);
             jdbc.execute(CREATE_HISTORY.formatted(history, database.dialect.timestamp));
@@ -92,24 +90,6 @@ public record Schema(String folder, String history, List<String> scripts) {
             }
             return recorded;
         });
-    }
-
-    /** Tries several times: SQLite does not wait for another instance that changes the mode of the file. */
-    private static void prepare(Database database) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                database.query(jdbc -> {
-                    database.dialect.prepare(jdbc, database.place);
-                    return jdbc;
-                });
-                return;
-            } catch (StoreException failure) {
-                if (attempt == TRIES || failure.isPermanent()) {
-                    throw failure;
-                }
-                LockSupport.parkNanos(PAUSE.toNanos());
-            }
-        }
     }
 
     private static int checksum(EncodedResource script) {

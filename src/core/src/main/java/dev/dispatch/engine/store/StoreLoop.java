@@ -96,7 +96,7 @@ public final class StoreLoop {
      */
     public void serve(Map<String, Rosters> kinds, boolean isAwaited) {
         pauseMillis = isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
-        rosters.serve(kinds);
+        rosters.kinds = kinds;
         LockSupport.unpark(thread);
     }
 
@@ -184,7 +184,7 @@ public final class StoreLoop {
         if (!isLast) {
             return backoffMillis;
         }
-        boolean losesNothing = table.replaysTurns() && status.unsaved() == 0 && !hasLostRows && !rosters.hasStale();
+        boolean losesNothing = table.replaysTurns() && status.unsaved() == 0 && !hasLostRows && rosters.stale.isEmpty();
         return losesNothing ? DONE : MIN_BACKOFF_MILLIS;
     }
 
@@ -226,13 +226,13 @@ public final class StoreLoop {
             table.open();
             isOpen = true;
         }
-        rosters.refresh(table.maintain(loaded, clock.millis()));
+        rosters.stale.addAll(table.maintain(loaded, clock.millis()));
         if (rosters.hasLostWitness(loaded)) {
             log.warn("{} has lost rows; saving all again", table.database().place);
             hasLostRows = true;
         }
         if (hasLostRows) {
-            rosters.refresh(loaded);
+            rosters.stale.addAll(loaded);
             hasLostRows = false;
         }
         checkedAt = start;

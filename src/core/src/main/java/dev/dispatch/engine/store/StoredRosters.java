@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -39,17 +41,12 @@ final class StoredRosters {
     private static final long RETRY_MILLIS = 60_000;
     private static final Logger log = LoggerFactory.getLogger(StoredRosters.class);
 
-    private record Name(RosterId roster, String worker) {
-        @Override
-        public String toString() {
-            return roster.kind().isEmpty() ? worker : worker + " of " + roster.kind();
-        }
-    }
+    private record Name(RosterId roster, String worker) {}
 
     private final StoreTable table;
     private final InstantSource clock;
     private final Runnable progress;
-    private volatile Map<String, Rosters> kinds = Map.of();
+    volatile Map<String, Rosters> kinds = Map.of();
 
     /** Living workers that the store rejects. */
     private final Map<Name, WorkerSnapshot> rejected = new HashMap<>();
@@ -57,7 +54,7 @@ final class StoredRosters {
     private long retriedAt;
 
     /** Rosters to save whole, although they list their changes. */
-    private final Set<RosterId> stale = new HashSet<>();
+    final Set<RosterId> stale = new HashSet<>();
 
     /** Rosters take turns: the next batch begins after this one. */
     private RosterId cursor = new RosterId("", -1);
@@ -78,11 +75,6 @@ final class StoredRosters {
         this.progress = progress;
     }
 
-    /** Any thread may call this. */
-    void serve(Map<String, Rosters> kinds) {
-        this.kinds = kinds;
-    }
-
     /** The rosters that this instance owns. A local read, which any thread may call. */
     Set<RosterId> own() {
         return ids(Rosters::own);
@@ -98,11 +90,10 @@ final class StoredRosters {
     Map<RosterId, UnsavedChanges> findUnsaved(Collection<RosterId> ids, int limit) {
         Map<String, Set<Integer>> keys = ids.stream()
                 .collect(Collectors.groupingBy(RosterId::kind, Collectors.mapping(RosterId::key, Collectors.toSet())));
-        Map<String, CompletionStage<Map<Integer, UnsavedChanges>>> answers = new HashMap<>();
-        keys.forEach((kind, ofKind) -> answers.put(kind, rosters(kind).findUnsaved(ofKind, limit)));
         Map<RosterId, UnsavedChanges> unsaved = new HashMap<>();
-        answers.forEach((kind, answer) ->
-                await(answer).forEach((key, changes) -> unsaved.put(new RosterId(kind, key), changes)));
+        askAll(keys, (kind, ofKind) -> rosters(kind).findUnsaved(ofKind, limit))
+                .forEach((kind, answer) ->
+                        answer.forEach((key, changes) -> unsaved.put(new RosterId(kind, key), changes)));
         return unsaved;
     }
 
@@ -113,20 +104,20 @@ final class StoredRosters {
                 if (isCancelled.getAsBoolean()) {
                     throw new CancellationException();
                 }
-                List<CompletionStage<Integer>> answers = new ArrayList<>();
-                loaded.forEach((id, roster) -> {
-                    int size = roster.size();
-                    if (size > 0) {
-                        candidates.addFirst(id);
-                    }
-                    answers.add(rosters(id.kind()).load(id.key(), roster).thenApply(isNew -> isNew ? size : 0));
-                });
                 progress.run();
-                return answers.stream().mapToInt(StoredRosters::await).sum();
+                return askAll(loaded, this::load).values().stream().reduce(0, Integer::sum);
             });
         } catch (CancellationException e) {
             log.debug("Stopped loading", e);
         }
+    }
+
+    private CompletionStage<Integer> load(RosterId id, Roster roster) {
+        int size = roster.size();
+        if (size > 0) {
+            candidates.addFirst(id);
+        }
+        return rosters(id.kind()).load(id.key(), roster).thenApply(isNew -> isNew ? size : 0);
     }
 
     /** Forgets the rosters that have moved away, and returns how many workers of the others the store rejects. */
@@ -134,15 +125,6 @@ final class StoredRosters {
         stale.retainAll(own);
         rejected.keySet().removeIf(name -> !own.contains(name.roster()));
         return rejected.size();
-    }
-
-    /** Has the next save include all workers of these rosters. */
-    void refresh(Set<RosterId> ids) {
-        stale.addAll(ids);
-    }
-
-    boolean hasStale() {
-        return !stale.isEmpty();
     }
 
     /** Whether the store lacks a row that it had: somebody deleted it or restored a backup, or a replica that was behind has taken over. */
@@ -194,10 +176,11 @@ final class StoredRosters {
             List<RosterId> batch = batches.next();
             Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
             write(workers(changes));
-            Collection<UnsavedChanges> recorded = markSaved(changes, false);
+            Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> markSaved(id, saved.upTo(), false));
+            changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
             cursor = batch.get(batch.size() - 1);
-            isRecorded |= !recorded.isEmpty();
-            hasMore |= recorded.stream().anyMatch(each -> each.upTo() < each.end());
+            isRecorded |= !changes.isEmpty();
+            hasMore |= changes.values().stream().anyMatch(each -> each.upTo() < each.end());
             if (isRecorded && batches.hasNext() && isLate.getAsBoolean()) {
                 return true;
             }
@@ -241,23 +224,22 @@ final class StoredRosters {
 
     /** Groups the rosters that list all their changes. A group has the changes for one statement, or is a single roster. */
     private List<List<RosterId>> batches(Map<RosterId, UnsavedChanges> reported) {
-        List<Map.Entry<RosterId, UnsavedChanges>> changed = reported.entrySet().stream()
-                .filter(roster ->
-                        roster.getValue().waiting() > 0 && !roster.getValue().incomplete())
-                .sorted(Map.Entry.comparingByKey(
-                        Comparator.<RosterId, Boolean>comparing(id -> id.compareTo(cursor) <= 0)
-                                .thenComparing(id -> id)))
-                .toList();
+        Map<RosterId, Long> changed = new TreeMap<>(
+                Comparator.comparing((RosterId id) -> id.compareTo(cursor) <= 0).thenComparing(id -> id));
+        reported.forEach((id, changes) -> {
+            if (changes.waiting() > 0 && !changes.incomplete()) {
+                changed.put(id, changes.waiting());
+            }
+        });
         List<List<RosterId>> batches = new ArrayList<>();
         long rows = 0;
-        for (Map.Entry<RosterId, UnsavedChanges> roster : changed) {
-            long waiting = roster.getValue().waiting();
-            if (batches.isEmpty() || rows + waiting > table.batchSize()) {
+        for (Map.Entry<RosterId, Long> roster : changed.entrySet()) {
+            if (batches.isEmpty() || rows + roster.getValue() > table.batchSize()) {
                 batches.add(new ArrayList<>());
                 rows = 0;
             }
             batches.get(batches.size() - 1).add(roster.getKey());
-            rows += waiting;
+            rows += roster.getValue();
         }
         return batches;
     }
@@ -281,7 +263,7 @@ final class StoredRosters {
             // Of another instance's roster, a worker that the copy lacks may be a new one that its owner has just saved
             if (areOwn) {
                 endMissing(batch, now);
-                markSaved(batch, true);
+                askAll(batch, (id, copy) -> markSaved(id, copy.upTo(), copy.incomplete()));
                 stale.removeAll(batch.keySet());
             }
         }
@@ -316,59 +298,58 @@ final class StoredRosters {
         });
     }
 
-    private static Map<RosterId, List<WorkerSnapshot>> workers(Map<RosterId, UnsavedChanges> changes) {
-        return changes.entrySet().stream()
-                .filter(roster -> !roster.getValue().workers().isEmpty())
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, roster -> roster.getValue().workers()));
+    private static Map<RosterId, List<WorkerSnapshot>> workers(Map<RosterId, UnsavedChanges> batch) {
+        Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
+        batch.forEach((id, changes) -> workers.put(id, changes.workers()));
+        workers.values().removeIf(List::isEmpty);
+        return workers;
     }
 
     private void write(Map<RosterId, List<WorkerSnapshot>> workers) {
         // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
         // A command that changes nothing reaches the backups after the changes
-        List<CompletionStage<@Nullable Boolean>> backups = new ArrayList<>();
-        workers.keySet().forEach(id -> backups.add(rosters(id.kind()).markSaved(id.key(), 0, false)));
-        backups.forEach(StoredRosters::await);
+        askAll(workers, (id, unused) -> markSaved(id, 0, false));
         Map<Row, String> rejections = table.save(workers);
-        Set<Name> known = Set.copyOf(rejected.keySet());
-        if (!known.isEmpty()) {
-            workers.forEach((id, saved) -> saved.forEach(worker -> rejected.remove(new Name(id, worker.name()))));
-        }
         Set<Name> refused = new HashSet<>();
-        rejections.forEach((row, reason) -> {
-            Name name = new Name(row.roster(), row.worker().name());
-            refused.add(name);
-            if (row.worker().lives()) {
-                rejected.put(name, row.worker());
+        rejections.forEach((row, reason) -> refused.add(reject(row, reason)));
+        workers.forEach((id, saved) -> saved.forEach(worker -> {
+            Name name = new Name(id, worker.name());
+            if (!refused.contains(name)) {
+                rejected.remove(name);
+                latest = new Row(id, worker);
             }
-            if (!known.contains(name)) {
-                log.warn(
-                        Terms.of("{} rejects {}, which {} when all instances stop: {}"),
-                        table.database().place,
-                        name,
-                        row.worker().lives() ? "is lost" : "may live again",
-                        reason);
-            }
-        });
-        workers.forEach((id, saved) -> saved.stream()
-                .filter(worker -> !refused.contains(new Name(id, worker.name())))
-                .findFirst()
-                .ifPresent(worker -> latest = new Row(id, worker)));
+        }));
         progress.run();
     }
 
-    /** Returns the changes whose rosters have recorded it. */
-    private Collection<UnsavedChanges> markSaved(Map<RosterId, UnsavedChanges> saved, boolean areCopies) {
-        Map<RosterId, CompletionStage<@Nullable Boolean>> answers = new HashMap<>();
-        saved.forEach((id, changes) -> answers.put(
-                id, rosters(id.kind()).markSaved(id.key(), changes.upTo(), areCopies && changes.incomplete())));
-        Map<RosterId, UnsavedChanges> recorded = new HashMap<>(saved);
-        recorded.keySet().removeIf(id -> !Boolean.TRUE.equals(await(Objects.requireNonNull(answers.get(id)))));
-        return recorded.values();
+    private Name reject(Row row, String reason) {
+        WorkerSnapshot worker = row.worker();
+        Name name = new Name(row.roster(), worker.name());
+        if ((worker.lives() ? rejected.put(name, worker) : rejected.remove(name)) == null) {
+            String who = worker.name()
+                    + (row.roster().kind().isEmpty()
+                            ? ""
+                            : " of " + row.roster().kind());
+            String loss = worker.lives() ? "is lost" : "may live again";
+            String line = Terms.of("{} rejects {}, which {} when all instances stop: {}");
+            log.warn(line, table.database().place, who, loss, reason);
+        }
+        return name;
     }
 
-    private static <T extends @Nullable Object> T await(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join();
+    private CompletionStage<Boolean> markSaved(RosterId id, long position, boolean all) {
+        return rosters(id.kind()).markSaved(id.key(), position, all).thenApply(Boolean.TRUE::equals);
+    }
+
+    /** Sends all questions before it waits for the first answer. */
+    private static <K, V, R> Map<K, R> askAll(Map<K, V> subjects, BiFunction<K, V, CompletionStage<R>> question) {
+        Map<K, CompletionStage<R>> pending = new HashMap<>();
+        subjects.forEach((key, value) -> pending.put(key, question.apply(key, value)));
+        Map<K, R> answers = new HashMap<>();
+        pending.forEach((key, answer) -> answers.put(
+                key,
+                answer.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join()));
+        return answers;
     }
 
     private Rosters rosters(String kind) {

@@ -43,37 +43,9 @@ class WorkerTable extends Database implements StoreTable {
 
     private static final int SAMPLE_SIZE = 20;
 
-    private static final List<String> COLUMNS = List.of(
-            "kind",
-            "roster",
-            "name",
-            "state",
-            "enlisted_at",
-            "turn",
-            "next_turn_at",
-            "last_turn_at",
-            "took_millis",
-            "version",
-            "paused",
-            "failures",
-            "failed_turn_at",
-            "failing_since",
-            "failed_at",
-            "failure",
-            "ended_at",
-            "schedule",
-            "planned_at",
-            "edit",
-            "exact_state");
-
-    private static final String SELECT = "SELECT " + String.join(", ", COLUMNS) + " FROM dispatch_workers ";
-
-    /**
-     * The rows after a key, with a plan that walks the primary key. With any other condition, or with statistics that call the kind rare,
-     * PostgreSQL may sort all remaining rows for each page. The subquery hides the kind from these statistics.
-     */
-    private static final String PAGE =
-            SELECT + "WHERE (kind, roster, name) > ((SELECT ?), ?, ?) ORDER BY kind, roster, name LIMIT ";
+    private static final String COLUMNS = """
+            kind, roster, name, state, enlisted_at, turn, next_turn_at, last_turn_at, took_millis, version, paused, failures, \
+            failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, exact_state""";
 
     /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
     private static final Upsert UPSERT = new Upsert(
@@ -81,6 +53,13 @@ class WorkerTable extends Database implements StoreTable {
             COLUMNS,
             3,
             "old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))");
+
+    /**
+     * The rows after a key, with a plan that walks the primary key. With any other condition, or with statistics that call the kind rare,
+     * PostgreSQL may sort all remaining rows for each page. The subquery hides the kind from these statistics.
+     */
+    private static final String PAGE =
+            UPSERT.select() + "WHERE (kind, roster, name) > ((SELECT ?), ?, ?) ORDER BY kind, roster, name LIMIT ";
 
     private static final Comparator<WorkerSnapshot> AGE = Comparator.<WorkerSnapshot>comparingLong(
                     worker -> WorkerEntry.of(worker).version())
@@ -93,8 +72,7 @@ class WorkerTable extends Database implements StoreTable {
     /** The kinds of this application, until the table has been checked for others. */
     private @Nullable Set<String> expected;
 
-    private boolean isSound;
-    private String owner;
+    private boolean wasOpened;
     private long cleanedAt;
 
     /** In bytes, of all that were loaded or saved. */
@@ -103,7 +81,6 @@ class WorkerTable extends Database implements StoreTable {
     WorkerTable(DataSource dataSource, Dialect dialect, String place, String cluster) {
         super(dataSource, dialect, place);
         this.cluster = cluster;
-        this.owner = cluster;
     }
 
     @Override
@@ -114,14 +91,15 @@ class WorkerTable extends Database implements StoreTable {
     @Override
     public void open() {
         int version = query(this::version);
-        if (version > 0 && !isSound) {
+        if (version > 0 && !wasOpened) {
             requireSound(NAME); // not the tables of the application
         }
-        isSound = true;
+
         if (version < SCHEMA.latest()) {
             SCHEMA.upgrade(this, this::version);
         }
         checkOwner();
+        wasOpened = true;
     }
 
     /** Also 0 if somebody has dropped the table, and left its history. */
@@ -133,23 +111,17 @@ class WorkerTable extends Database implements StoreTable {
 
     /** Only warns: a renamed application keeps its workers, and tests with cluster names of their own may share a database. */
     private void checkOwner() {
-        String found = query(jdbc -> {
-            List<String> names = jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class);
-            if (names.isEmpty()) {
-                jdbc.update("INSERT INTO dispatch_cluster (id, name) VALUES (1, ?) ON CONFLICT DO NOTHING", cluster);
-                names = jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class);
-            }
-            return String.join(", ", names);
-        });
-        if (!found.equals(cluster) && !found.equals(owner)) {
+        List<String> owners = query(jdbc -> jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class));
+        if (owners.isEmpty()) {
+            write(jdbc -> jdbc.update("INSERT INTO dispatch_cluster VALUES (1, ?) ON CONFLICT DO NOTHING", cluster));
+        } else if (!wasOpened && !owners.contains(cluster)) {
             log.warn(
                     "{} belongs to the cluster {}, and dispatch.cluster.name is {}; if both run, each turn runs twice. "
                             + "Give each cluster its own store, or after a renaming run DELETE FROM dispatch_cluster",
                     place,
-                    found,
+                    owners.get(0),
                     cluster);
         }
-        owner = found;
     }
 
     /** Has {@link #maintain} warn once of the workers of other kinds. */
@@ -226,7 +198,7 @@ class WorkerTable extends Database implements StoreTable {
 
     @Override
     public Optional<WorkerSnapshot> find(RosterId roster, String name) {
-        String select = SELECT + "WHERE kind = ? AND roster = ? AND name = ?";
+        String select = UPSERT.select() + "WHERE kind = ? AND roster = ? AND name = ?";
         return query(jdbc -> jdbc.query(select, (row, index) -> read(row), roster.kind(), roster.key(), name)).stream()
                 .findFirst();
     }
@@ -284,7 +256,7 @@ class WorkerTable extends Database implements StoreTable {
                     ? last.worker().name()
                     : "";
             Map<RosterId, Roster> complete = last == null ? rest : rest.headMap(last.roster());
-            receiver.applyAsInt(new TreeMap<>(complete));
+            var unused = receiver.applyAsInt(new TreeMap<>(complete));
             complete.clear();
         }
     }
@@ -378,19 +350,13 @@ class WorkerTable extends Database implements StoreTable {
 
     @Override
     public void endMissing(RosterId roster, Map<String, Long> living, long endedAt) {
-        String where = " WHERE kind = ? AND roster = ? AND ended_at IS NULL AND enlisted_at < ?";
-        List<Object[]> ended = query(jdbc -> jdbc.queryForList(
-                        "SELECT name FROM dispatch_workers" + where,
-                        String.class,
-                        roster.kind(),
-                        roster.key(),
-                        endedAt))
-                .stream()
-                .filter(name -> !living.containsKey(name))
-                .sorted() // as in a save
-                .map(name -> new Object[] {endedAt, roster.kind(), roster.key(), endedAt, name})
-                .toList();
-        write(jdbc -> jdbc.batchUpdate("UPDATE dispatch_workers SET ended_at = ?" + where + " AND name = ?", ended));
+        endMissing(
+                NAME,
+                "kind = ? AND roster = ?",
+                List.of(roster.kind(), roster.key()),
+                "ended_at = " + endedAt,
+                living,
+                endedAt);
     }
 
     /**

@@ -95,12 +95,14 @@ class StoreGuardTests {
     void rejectedWorkerHoldsUpNoOthersAndIsTriedAgain(CapturedOutput output) {
         Workers<Item> items = start();
         sql().execute(
-                        "CREATE TRIGGER picky BEFORE INSERT ON dispatch_workers WHEN NEW.name = 'Bob' BEGIN SELECT RAISE(ABORT, 'not Bob'); END");
+                        "CREATE TRIGGER picky BEFORE INSERT ON dispatch_workers WHEN NEW.name LIKE 'Bob%'  BEGIN SELECT RAISE(ABORT, 'not Bob'); END");
 
-        Stream.of("Ada", "Bob", "Eve").forEach(name -> items.enlist(name, ASLEEP));
+        Stream.of("Ada", "Bob", "Bobby", "Eve").forEach(name -> items.enlist(name, ASLEEP));
 
         awaitStored("Ada", "Eve");
-        await().until(() -> gauge("dispatch.store.safe") == 0 && gauge("dispatch.store.unsaved") == 1);
+        await().until(() -> gauge("dispatch.store.safe") == 0 && gauge("dispatch.store.unsaved") == 2);
+        items.terminate("Bobby");
+        await().until(() -> gauge("dispatch.store.unsaved") == 1);
         assertThat(output)
                 .containsOnlyOnce(file + " rejects Bob of items, which is lost when all instances stop")
                 .contains("not Bob");

@@ -99,7 +99,7 @@ class WorkerStoreTests {
 
     private StoredRosters rosters() {
         StoredRosters rosters = new StoredRosters(table, InstantSource.system(), () -> {});
-        rosters.serve(kinds());
+        rosters.kinds = kinds();
         return rosters;
     }
 
@@ -237,6 +237,23 @@ class WorkerStoreTests {
 
         assertThat(roster(last).unsaved(0).waiting()).isZero();
         assertThat(roster(FIRST).unsaved(0).waiting()).isPositive();
+    }
+
+    @Test
+    void laterSaveDoesNotHideThatLoadedRowsAreLost() {
+        enlist(FIRST, "old", 3);
+        saveNext(rosters());
+        cluster.clear();
+        StoredRosters rosters = rosters();
+        rosters.load(rosters.own(), () -> false);
+        assertThat(rosters.hasLostWitness(rosters.own())).isFalse();
+
+        sql.update("DELETE FROM dispatch_workers");
+        enlist(FIRST, "new", 1);
+        saveNext(rosters);
+
+        assertThat(living()).isOne();
+        assertThat(rosters.hasLostWitness(rosters.own())).isTrue();
     }
 
     @Test
