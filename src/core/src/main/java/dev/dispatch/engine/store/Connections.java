@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.util.function.BooleanSupplier;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.StoreLocation;
@@ -15,7 +16,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Optional;
 import java.util.Properties;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -122,8 +122,14 @@ public final class Connections extends DelegatingDataSource implements AutoClose
         evict();
     }
 
-    Optional<StoreFile> file() {
-        return Optional.ofNullable(file);
+    /** Closes spare connections, which could go stale unnoticed, and checks the file; see {@link StoreFile#reopenIfReplaced}. */
+    synchronized void maintain(BooleanSupplier creates, Runnable onReplaced) {
+        while (idle.size() > 1) {
+            JdbcUtils.closeConnection(idle.removeLast());
+        }
+        if (file != null) {
+            file.reopenIfReplaced(creates.getAsBoolean(), onReplaced);
+        }
     }
 
     /** Each driver has a class of its own, which is loaded only when it is used. */

@@ -11,7 +11,7 @@ public class StoreException extends RuntimeException {
         this(message, permanent, null);
     }
 
-    public StoreException(String message, boolean permanent, @Nullable SQLException cause) {
+    StoreException(String message, boolean permanent, @Nullable SQLException cause) {
         super(message, cause);
         this.permanent = permanent;
     }

@@ -215,12 +215,10 @@ public final class StoreLoop {
     private void check(Set<RosterId> own, Set<RosterId> loaded) {
         long start = nanoTime.getAsLong();
         if (table.database().dataSource instanceof Connections connections) {
-            connections
-                    .file()
-                    .ifPresent(file -> file.reopenIfReplaced(table.createsFile(own), () -> {
-                        hasLostRows = true;
-                        isOpen = false;
-                    }));
+            connections.maintain(() -> table.createsFile(own), () -> {
+                hasLostRows = true;
+                isOpen = false;
+            });
         }
         if (!isOpen) {
             table.open();

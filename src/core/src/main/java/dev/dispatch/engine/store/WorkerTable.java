@@ -204,9 +204,9 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     private static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
-        WorkerEntry task = WorkerEntry.of(worker);
-        WorkerEntry.Failure failure = task.failure();
-        String exact = new String(task.state(), StandardCharsets.UTF_8);
+        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry.Failure failure = entry.failure();
+        String exact = new String(entry.state(), StandardCharsets.UTF_8);
         String state = QueryableJson.of(exact);
         return new @Nullable Object[] {
             roster.kind(),
@@ -216,19 +216,19 @@ class WorkerTable extends Database implements StoreTable {
             worker.enlistedAt(),
             worker.turns(),
             worker.nextTurnAt() == Roster.NEVER ? null : worker.nextTurnAt(),
-            task.lastDueAt() == WorkerEntry.NO_TURN ? null : task.lastDueAt(),
-            task.tookMillis(),
-            task.version(),
-            task.paused() ? 1 : 0,
-            task.failedAttempts(),
+            entry.lastDueAt() == WorkerEntry.NO_TURN ? null : entry.lastDueAt(),
+            entry.tookMillis(),
+            entry.version(),
+            entry.paused() ? 1 : 0,
+            entry.failedAttempts(),
             failure == null ? null : failure.dueAt(),
             failure == null ? null : failure.since(),
             failure == null ? null : failure.at(),
             failure == null ? null : failure.message().replace('\0', QueryableJson.REPLACEMENT),
             worker.lives() ? null : worker.endedAt(),
-            task.schedule(),
-            task.plannedAt() == Roster.NEVER ? null : task.plannedAt(),
-            task.edit(),
+            entry.schedule(),
+            entry.plannedAt() == Roster.NEVER ? null : entry.plannedAt(),
+            entry.edit(),
             state.equals(exact) ? null : exact
         };
     }
