@@ -1,6 +1,7 @@
 package dev.dispatch.center;
 
 import ch.qos.logback.classic.LoggerContext;
+import java.security.Security;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,6 +26,8 @@ public class DispatchApplication {
         // Spring Boot would prepare parts in the background, among them a second JSON library, which only the API
         // description uses
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
+        // The JVM would remember for 10 s that the name of another center was unknown
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         // With one or two processors, CompletableFuture and Hazelcast start a thread for each answer of another center
         // instead of using the common pool. That tripled the cost of enlisting a superhero.
         if (System.getProperty(PARALLELISM) == null && Runtime.getRuntime().availableProcessors() <= 2) {

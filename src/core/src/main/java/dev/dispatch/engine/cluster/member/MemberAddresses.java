@@ -9,7 +9,6 @@ import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.security.Security;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -42,11 +41,6 @@ public class MemberAddresses extends TcpIpConfig {
     private static final Pattern NAME = Pattern.compile("(?![\\d.]+$)[\\w.-]+");
 
     private static final Logger log = LoggerFactory.getLogger(MemberAddresses.class);
-
-    static {
-        // The JVM would remember a failed lookup for 10 s
-        Security.setProperty("networkaddress.cache.negative.ttl", "1");
-    }
 
     private final Cluster cluster;
     private final InetAddress bind;

@@ -16,8 +16,13 @@ public class SteadyClock extends Clock.ClockImpl {
     private final long startNanos = System.nanoTime();
 
     /** Must be called before Hazelcast is used in this process; a no-op afterwards. */
-    static void install() {
+    static synchronized void install() {
         System.setProperty(ClockProperties.HAZELCAST_CLOCK_IMPL, SteadyClock.class.getName());
+        try {
+            Clock.currentTimeMillis(); // the first use reads the property
+        } finally {
+            System.clearProperty(ClockProperties.HAZELCAST_CLOCK_IMPL);
+        }
     }
 
     @Override

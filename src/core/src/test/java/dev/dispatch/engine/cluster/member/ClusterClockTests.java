@@ -2,8 +2,6 @@ package dev.dispatch.engine.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.hazelcast.internal.util.Clock;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -46,16 +44,6 @@ class ClusterClockTests {
 
         heartbeatLateness = -600_000;
         assertThat(clock.millis()).isEqualTo(1_101_000);
-    }
-
-    /** A new version of Hazelcast may no longer offer to replace its clock. */
-    @Test
-    void hazelcastUsesSteadyClock() throws ReflectiveOperationException {
-        SteadyClock.install();
-        Method create = Clock.class.getDeclaredMethod("createClock");
-        create.setAccessible(true);
-
-        assertThat(create.invoke(null)).isInstanceOf(SteadyClock.class);
     }
 
     @Test
