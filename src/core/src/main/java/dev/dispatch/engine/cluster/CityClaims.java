@@ -8,10 +8,12 @@ import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberPromotion;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
+import dev.dispatch.engine.cluster.member.Retry;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,8 +21,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.retry.RetryPolicy;
-import org.springframework.core.retry.RetryTemplate;
 import org.springframework.stereotype.Component;
 
 /** Assigns each city to one instance, even if several instances claim the same city at the same time. */
@@ -31,12 +31,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     private static final String SEAL = "seal";
 
     /** A claim is idempotent, so it is retried while backups that should acknowledge it are leaving. */
-    static final RetryTemplate RETRY = new RetryTemplate(RetryPolicy.builder()
-            .includes(IndeterminateOperationStateException.class)
-            .maxRetries(Long.MAX_VALUE)
-            .delay(Duration.ofMillis(100))
-            .timeout(Duration.ofSeconds(15))
-            .build());
+    static final Retry RETRY = new Retry(Duration.ofSeconds(15), List.of(IndeterminateOperationStateException.class));
 
     /**
      * An instance's claim to a city, valid while that member lives.

@@ -4,7 +4,6 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.MemberLeftException;
 import com.hazelcast.core.OperationTimeoutException;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
@@ -15,25 +14,20 @@ import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.spi.exception.TargetNotMemberException;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.retry.RetryPolicy;
-import org.springframework.core.retry.RetryTemplate;
 
 /** Promotes the lite member, as which a member joins, to a data member, to which workers migrate; and demotes it again. */
 public final class MemberPromotion {
     /** The oldest member promotes others. If it freezes meanwhile, it is lost after some seconds, and the next one is asked. */
-    private static final RetryTemplate RETRY = new RetryTemplate(RetryPolicy.builder()
-            .includes(
+    private static final Retry RETRY = new Retry(
+            Duration.ofSeconds(60),
+            List.of(
                     IllegalStateException.class, // of Hazelcast: the oldest member has changed
                     MemberLeftException.class,
                     TargetNotMemberException.class,
-                    OperationTimeoutException.class)
-            .excludes(HazelcastInstanceNotActiveException.class)
-            .maxRetries(Long.MAX_VALUE)
-            .delay(Duration.ofMillis(100))
-            .timeout(Duration.ofSeconds(60))
-            .build());
+                    OperationTimeoutException.class));
 
     private static final Logger log = LoggerFactory.getLogger(MemberPromotion.class);
 
