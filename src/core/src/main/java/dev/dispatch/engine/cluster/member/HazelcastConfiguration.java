@@ -75,6 +75,11 @@ class HazelcastConfiguration {
             try {
                 return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(), context);
             } catch (IllegalStateException e) {
+                if (context.isIncompatible()) {
+                    throw new StartRefusedException(
+                            "Cluster %s runs a version of Dispatch that this one cannot join; stop all its instances first (on Kubernetes, use Recreate once)"
+                                    .formatted(config.getClusterName()));
+                }
                 if (!context.isRefused()) {
                     throw e;
                 }
