@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.text.SimpleDateFormat;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Stream;
 import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.databind.AnnotationIntrospector;
@@ -26,6 +27,9 @@ import tools.jackson.databind.module.SimpleModule;
 
 /** Derives a mapper that loses nothing from the application's mapper. It still reads whatever that mapper has written. */
 final class ExactMapper {
+    private static final JsonInclude.Value ALWAYS =
+            JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS);
+
     private ExactMapper() {}
 
     static ObjectMapper from(ObjectMapper application, JavaType state, KeptFields fields, FieldNames names) {
@@ -59,7 +63,7 @@ final class ExactMapper {
             json.enable(JsonWriteFeature.QUOTE_PROPERTY_NAMES, JsonWriteFeature.WRITE_NAN_AS_STRINGS);
         }
         mapper.annotationIntrospector(new Overrides(mapper.annotationIntrospector()));
-        mapper.changeDefaultPropertyInclusion(inclusion -> JsonInclude.Value.ALL_ALWAYS);
+        mapper.changeDefaultPropertyInclusion(inclusion -> ALWAYS);
         mapper.enable(SerializationFeature.WRITE_EMPTY_JSON_ARRAYS, SerializationFeature.WRAP_EXCEPTIONS);
         mapper.disable(
                 SerializationFeature.INDENT_OUTPUT,
@@ -80,10 +84,11 @@ final class ExactMapper {
     }
 
     private static void keepTimes(MapperBuilder<?, ?> mapper) {
-        mapper.disable(
-                DateTimeFeature.TRUNCATE_TO_MSECS_ON_WRITE,
-                DateTimeFeature.TRUNCATE_TO_MSECS_ON_READ,
-                DateTimeFeature.WRITE_DATE_KEYS_AS_TIMESTAMPS);
+        // By name, because Jackson 3.0 has no such features
+        Stream.of(DateTimeFeature.values())
+                .filter(feature -> feature.name().startsWith("TRUNCATE_TO_MSECS"))
+                .forEach(mapper::disable);
+        mapper.disable(DateTimeFeature.WRITE_DATE_KEYS_AS_TIMESTAMPS);
         // Timestamps stay if they are exact. Their unit cannot change, because stored states have them
         if (!mapper.isEnabled(DateTimeFeature.WRITE_DATE_TIMESTAMPS_AS_NANOSECONDS)
                 || !mapper.isEnabled(DateTimeFeature.READ_DATE_TIMESTAMPS_AS_NANOSECONDS)) {
@@ -113,7 +118,7 @@ final class ExactMapper {
 
         @Override
         public JsonInclude.Value findPropertyInclusion(MapperConfig<?> config, Annotated annotated) {
-            return JsonInclude.Value.ALL_ALWAYS;
+            return ALWAYS;
         }
 
         @Override

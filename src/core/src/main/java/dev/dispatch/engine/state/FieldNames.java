@@ -7,11 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.PropertyName;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
@@ -19,7 +22,9 @@ import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
@@ -53,13 +58,63 @@ final class FieldNames extends ValueDeserializerModifier {
         Spelling spelling = spelling(config, bean.get(), beans);
         boolean hasAliases = spelling.properties().stream()
                 .anyMatch(property -> !property.aliases().isEmpty());
-        boolean unwraps = bean.get().findProperties().stream()
-                .map(BeanPropertyDefinition::getPrimaryMember)
-                .anyMatch(member -> member != null
-                        && config.getAnnotationIntrospector().findUnwrappingNameTransformer(config, member) != null);
-        return checksEveryClass || hasAliases || unwraps || beans.hasAnySetter()
-                ? new Checking(beans, spelling, unwraps)
+        boolean unwraps =
+                bean.get().findProperties().stream().anyMatch(property -> unwrapper(config, property) != null);
+        if (unwraps) {
+            Set<String> names = new HashSet<>();
+            collectNames(config, bean.get(), NameTransformer.NOP, List.of(), names);
+            return new Checking(beans, spelling, names);
+        }
+        return checksEveryClass || hasAliases || hasAnySetter(config, bean.get(), beans)
+                ? new Checking(beans, spelling, Set.of())
                 : beans;
+    }
+
+    /** Deserializers tell this only since Jackson 3.1, which Spring Boot 4.0.0 lacks. */
+    private static boolean hasAnySetter(
+            DeserializationConfig config, BeanDescription bean, BeanDeserializerBase beans) {
+        SettableBeanProperty[] arguments = beans.getValueInstantiator().getFromObjectArguments(config);
+        return bean.findAnySetterAccessor() != null
+                || Stream.ofNullable(arguments)
+                        .flatMap(Stream::of)
+                        .map(SettableBeanProperty::getMember)
+                        .anyMatch(member -> member != null
+                                && Boolean.TRUE.equals(
+                                        config.getAnnotationIntrospector().hasAnySetter(config, member)));
+    }
+
+    private static @Nullable NameTransformer unwrapper(DeserializationConfig config, BeanPropertyDefinition property) {
+        AnnotatedMember member = property.getPrimaryMember();
+        return member == null ? null : config.getAnnotationIntrospector().findUnwrappingNameTransformer(config, member);
+    }
+
+    /** Adds the names and aliases of a class and of its unwrapped values, with their prefixes. */
+    private static void collectNames(
+            DeserializationConfig config,
+            BeanDescription bean,
+            NameTransformer prefix,
+            List<JavaType> owners,
+            Set<String> names) {
+        for (BeanPropertyDefinition property : bean.findProperties()) {
+            NameTransformer inner = unwrapper(config, property);
+            JavaType type = property.getPrimaryType();
+            if (inner == null) {
+                names.add(prefix.transform(property.getName()));
+                Stream.ofNullable(property.getPrimaryMember())
+                        .flatMap(member -> Stream.ofNullable(
+                                config.getAnnotationIntrospector().findPropertyAliases(config, member)))
+                        .flatMap(List::stream)
+                        .forEach(alias -> names.add(prefix.transform(alias.getSimpleName())));
+            } else if (!owners.contains(type)) {
+                ClassIntrospector classes = config.classIntrospectorInstance();
+                collectNames(
+                        config,
+                        classes.introspectForDeserialization(type, classes.introspectClassAnnotations(type)),
+                        NameTransformer.chainedTransformer(prefix, inner),
+                        Stream.concat(owners.stream(), Stream.of(type)).toList(),
+                        names);
+            }
+        }
     }
 
     private static Spelling spelling(DeserializationConfig config, BeanDescription bean, BeanDeserializerBase beans) {
@@ -89,11 +144,13 @@ final class FieldNames extends ValueDeserializerModifier {
 
     private static final class Checking extends DelegatingDeserializer {
         private final Spelling spelling;
-        private final boolean unwraps;
 
-        Checking(ValueDeserializer<?> beans, Spelling spelling, boolean unwraps) {
+        /** All names, if the class has unwrapped values; else empty. */
+        private final Set<String> flatNames;
+
+        Checking(ValueDeserializer<?> beans, Spelling spelling, Set<String> flatNames) {
             super(beans);
-            this.unwraps = unwraps;
+            this.flatNames = flatNames;
             this.spelling = spelling;
         }
 
@@ -104,7 +161,7 @@ final class FieldNames extends ValueDeserializerModifier {
             return new Checking(
                     beans,
                     new Spelling(spelling.type(), spelling.properties(), spelling.ignored(), ignoresCase),
-                    unwraps);
+                    flatNames);
         }
 
         @Override
@@ -134,10 +191,8 @@ final class FieldNames extends ValueDeserializerModifier {
 
         private void check(Set<String> fields, Findings findings) {
             Spelling whole = spelling;
-            if (unwraps && _delegatee instanceof BeanDeserializerBase beans) {
-                Set<String> names = new HashSet<>();
-                beans.collectAllPropertyNamesTo(names);
-                whole = spelling.with(names);
+            if (!flatNames.isEmpty()) {
+                whole = spelling.with(flatNames);
                 // Jackson tells no handler about the unknown fields of such a record
                 whole.unknown(fields).forEach(findings::addUnknown);
             }
