@@ -38,12 +38,11 @@ import org.springframework.web.util.HtmlUtils;
 /**
  * Serves the console and the API of an application's workers. The application's security rules apply, and requests from other machines
  * need a login. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
+ *
+ * @param root the path of the console, without a slash at its end
  */
 public record ConsoleRoutes(
-        Map<String, KindRunner<?>> kinds, Supplier<Instances> instances, Supplier<AloneCheck> alone) {
-    private static final String API = "/dispatch/api/workers";
-    private static final String INSTANCES = "/dispatch/api/centers";
-    private static final String KIND = API + "/{kind}";
+        String root, Map<String, KindRunner<?>> kinds, Supplier<Instances> instances, Supplier<AloneCheck> alone) {
     private static final Set<String> FORWARDED = Set.of("Forwarded", "X-Forwarded-For");
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]", "::1");
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -51,21 +50,24 @@ public record ConsoleRoutes(
     public RouterFunction<ServerResponse> routes() {
         WorkersController workers = new WorkersController(kinds);
         InstancesController members = new InstancesController(instances, alone);
+        String api = root + "/api/workers";
+        String centers = root + "/api/centers";
+        String kind = api + "/{kind}";
         return RouterFunctions.route()
-                .route(GET("/dispatch").or(GET("/dispatch/")).or(GET("/dispatch/workers/**")), ConsoleRoutes::page)
-                .GET("/dispatch/files/{folder:workers|static}/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
-                .GET(INSTANCES, members::list)
-                .POST(INSTANCES + "/{id}/{action:drain|resume}", members::steer)
-                .GET(API, workers::kinds)
-                .GET(KIND, workers::list)
-                .DELETE(KIND, workers::terminateAll)
-                .GET(KIND + "/{name}", workers::find)
-                .DELETE(KIND + "/{name}", workers::terminate)
+                .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
+                .GET(root + "/files/{folder:workers|static}/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
+                .GET(centers, members::list)
+                .POST(centers + "/{id}/{action:drain|resume}", members::steer)
+                .GET(api, workers::kinds)
+                .GET(kind, workers::list)
+                .DELETE(kind, workers::terminateAll)
+                .GET(kind + "/{name}", workers::find)
+                .DELETE(kind + "/{name}", workers::terminate)
                 // ?name= is for names that cannot be path segments, such as .. or a/b
-                .GET(KIND + "/", workers::find)
-                .DELETE(KIND + "/", workers::terminate)
-                .POST(KIND + "/{action:run|pause|resume|terminate}", workers::steer)
-                .route(path("/dispatch/api/**"), Http::noRoute)
+                .GET(kind + "/", workers::find)
+                .DELETE(kind + "/", workers::terminate)
+                .POST(kind + "/{action:run|pause|resume|terminate}", workers::steer)
+                .route(path(root + "/api/**"), Http::noRoute)
                 .filter(ConsoleRoutes::guard)
                 .build();
     }
@@ -104,12 +106,12 @@ public record ConsoleRoutes(
                 && InetAddress.getByName(request.getRemoteAddr()).isLoopbackAddress();
     }
 
-    private static ServerResponse page(ServerRequest request) throws IOException {
+    private ServerResponse page(ServerRequest request) throws IOException {
         // Relative links work with any context path, servlet path and proxy
         String path = request.requestPath().pathWithinApplication().value();
         String page = new ClassPathResource("dispatch/workers/index.html")
                 .getContentAsString(UTF_8)
-                .replace("{base}", "../".repeat(StringUtils.countOccurrencesOf(path, "/") - 1) + "dispatch")
+                .replace("{base}", "../".repeat(StringUtils.countOccurrencesOf(path, "/") - 1) + root.substring(1))
                 .replace("{csrfHeader}", csrf(request, "headerName"))
                 .replace("{csrfToken}", csrf(request, "token"));
         return answer(HttpStatus.OK, MediaType.TEXT_HTML, page.getBytes(UTF_8));
