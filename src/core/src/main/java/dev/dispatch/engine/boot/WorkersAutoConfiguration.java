@@ -1,8 +1,8 @@
 package dev.dispatch.engine.boot;
 
-import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.InvalidSettingsException;
+import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.UnknownSettings;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -11,16 +11,20 @@ import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AutowireCandidateQualifier;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -48,6 +52,8 @@ import tools.jackson.databind.json.JsonMapper;
 @ConditionalOnBean(Worker.class)
 class WorkersAutoConfiguration {
     private static final String STORE = "dispatch.store.type";
+
+    /** The starter relocates this name, so the loggers of an application's own Hazelcast keep their levels. */
     private static final String HAZELCAST_LOGGER = "com.hazelcast";
 
     /** The values of {@code dispatch.store.type} in an application. Other centers do not know the first. */
@@ -64,9 +70,7 @@ class WorkersAutoConfiguration {
             ObjectProvider<MeterRegistry> meters) {
         LoggingSystem loggers =
                 logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader()));
-        if (application.getBeanNamesForType(HazelcastInstance.class).length == 0) {
-            silenceHazelcast(loggers);
-        }
+        silenceHazelcast(loggers);
         StoreType store =
                 bind(application.getEnvironment(), STORE, StoreType.class).orElse(StoreType.NONE);
         ConfigurableEnvironment environment = environment(application, store);
@@ -125,10 +129,20 @@ class WorkersAutoConfiguration {
     }
 
     private static void register(ConfigurableListableBeanFactory beans, BeanDefinitionRegistry registry) {
-        List<String> kinds = List.of(beans.getBeanNamesForType(Worker.class, true, false));
+        requireSpringBoot4();
+        // A bean behind a scoped proxy has a second definition, and only that one has its type
+        Map<String, String> definitions = new LinkedHashMap<>();
+        for (String name : beans.getBeanNamesForType(Worker.class, true, false)) {
+            if (ScopedProxyUtils.isScopedTarget(name)) {
+                definitions.put(ScopedProxyUtils.getOriginalBeanName(name), name);
+            } else {
+                definitions.putIfAbsent(name, name);
+            }
+        }
+        List<String> kinds = List.copyOf(definitions.keySet());
         UnknownSettings.warnInApplication(beans.getBean(Environment.class), kinds, WorkerSettings.class);
-        for (String kind : kinds) {
-            ResolvableType state = beans.getMergedBeanDefinition(kind)
+        definitions.forEach((kind, definition) -> {
+            ResolvableType state = beans.getMergedBeanDefinition(definition)
                     .getResolvableType()
                     .as(Worker.class)
                     .getGeneric(0);
@@ -141,7 +155,18 @@ class WorkersAutoConfiguration {
             workers.setInstanceSupplier(() -> workers(beans, kind, state));
             workers.setLazyInit(false); // the engine must know all kinds when it starts
             workers.addQualifier(new AutowireCandidateQualifier(Qualifier.class, kind));
+            // Ahead-of-time processing cannot generate code for a supplier; this method runs again at the start
+            workers.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
             registry.registerBeanDefinition(kind + "Workers", workers);
+        });
+    }
+
+    /** Runs before the application creates its beans, so nothing has touched its database yet. */
+    private static void requireSpringBoot4() {
+        String version = SpringBootVersion.getVersion();
+        if (version.startsWith("3.")) {
+            throw new StartRefusedException(
+                    "Dispatch needs Spring Boot 4.0 or later, but this application has " + version);
         }
     }
 
