@@ -17,21 +17,26 @@
     <packaging>pom</packaging>
     <name>Dispatch</name>
     <description>A leaderless runtime for long-lived, stateful workers</description>
-    <url>https://github.com/dispatch-cluster/dispatch</url>
     <licenses>
         <license>
             <name>Apache-2.0</name>
             <url>https://www.apache.org/licenses/LICENSE-2.0</url>
         </license>
     </licenses>
+    <!-- Empty, or those of Spring Boot would be inherited -->
+    <url/>
+    <developers>
+        <developer/>
+    </developers>
     <scm>
-        <connection>scm:git:https://github.com/dispatch-cluster/dispatch.git</connection>
-        <url>https://github.com/dispatch-cluster/dispatch</url>
+        <url/>
     </scm>
 
     <modules>
         <module>src/core</module>
         <module>src/center</module>
+        <module>src/starter</module>
+        <module>src/bundle</module>
     </modules>
 
     <properties>
@@ -66,6 +71,8 @@
         <maven.test.skip>false</maven.test.skip>
         <skipTests>${maven.test.skip}</skipTests>
         <skipITs>${skipTests}</skipITs>
+        <!-- Users who only install Dispatch need no formatter -->
+        <spotless.check.skip>${maven.test.skip}</spotless.check.skip>
         <!-- JVMs that run tests at the same time, because most tests wait for something -->
         <forkCount>2</forkCount>
         <!-- For JVMs that end before the optimizing compiler pays: without it, a build and its tests need half of the processor time.
@@ -139,8 +146,8 @@
                     <formats>
                         <format>
                             <includes>
+                                <!-- Of the project -->
                                 <include>*.md</include>
-                                <include>*.xml</include>
                                 <include>*.yml</include>
                                 <include>mvnw</include>
                                 <include>Dockerfile</include>
@@ -151,9 +158,12 @@
                                 <include>.mvn/**</include>
                                 <include>.vscode/*</include>
                                 <include>deploy/**</include>
+                                <!-- Of each module -->
+                                <include>pom.xml</include>
                                 <include>src/main/resources/**/*.css</include>
                                 <include>src/main/resources/**/*.html</include>
                                 <include>src/main/resources/**/*.js</include>
+                                <include>src/main/resources/**/*.json</include>
                                 <include>src/main/resources/**/*.properties</include>
                                 <include>src/*/resources/**/*.yaml</include>
                             </includes>
@@ -176,6 +186,18 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- ./mvnw -Dmaven.test.skip=true -Drelease.folder=/some/folder deploy -->
+            <id>release</id>
+            <activation>
+                <property>
+                    <name>release.folder</name>
+                </property>
+            </activation>
+            <properties>
+                <altDeploymentRepository>folder::file:${release.folder}</altDeploymentRepository>
+            </properties>
+        </profile>
         <profile>
             <id>jdk-24</id>
             <activation>

@@ -22,8 +22,14 @@
         </dependency>
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch</artifactId>
+            <artifactId>dispatch-spring-boot-starter</artifactId>
             <version>0.1.0-SNAPSHOT</version>
+        </dependency>
+        <!-- For dispatch.store.type=sqlite -->
+        <dependency>
+            <groupId>org.xerial</groupId>
+            <artifactId>sqlite-jdbc</artifactId>
+            <scope>runtime</scope>
         </dependency>
 
         <dependency>

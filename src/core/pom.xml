@@ -15,8 +15,14 @@
     <name>Dispatch core</name>
     <description>Runs long-lived, stateful workers in a leaderless cluster. Applications use it by way of dispatch-spring-boot-starter</description>
 
+    <properties>
+        <!-- Published only inside the starter: a plain Hazelcast changes the application that it is added to -->
+        <maven.deploy.skip>true</maven.deploy.skip>
+    </properties>
+
     <dependencies>
-        <!-- No starters and no modules of Spring Boot, which would configure something in each application -->
+        <!-- No starters and no modules of Spring Boot, which would configure something in each application.
+             The pom of the starter repeats those that applications get -->
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-autoconfigure</artifactId>

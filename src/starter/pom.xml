@@ -1,0 +1,235 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+
+    <parent>
+        <groupId>dev.dispatch</groupId>
+        <artifactId>dispatch-parent</artifactId>
+        <version>0.1.0-SNAPSHOT</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+
+    <artifactId>dispatch-spring-boot-starter</artifactId>
+    <name>Dispatch Spring Boot starter</name>
+    <description>Runs long-lived, stateful workers in a Spring Boot application. Contains a modified copy of Hazelcast, see META-INF/NOTICE</description>
+
+    <dependencies>
+        <!-- In the jar, with Hazelcast. Optional, so that applications do not get the two a second time -->
+        <dependency>
+            <groupId>dev.dispatch</groupId>
+            <artifactId>dispatch-core</artifactId>
+            <version>${project.version}</version>
+            <optional>true</optional>
+        </dependency>
+
+        <!-- What the core needs, but for Spring Boot: Gradle would raise the application's version to ours -->
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-api</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-jdbc</artifactId>
+        </dependency>
+
+        <dependency>
+            <groupId>dev.dispatch</groupId>
+            <artifactId>dispatch-core</artifactId>
+            <version>${project.version}</version>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-webmvc</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-test</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.platform</groupId>
+            <artifactId>junit-platform-launcher</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-jar-plugin</artifactId>
+                <configuration>
+                    <!-- Else a second build would relocate the result of the first -->
+                    <forceCreation>true</forceCreation>
+                    <archive>
+                        <manifestEntries>
+                            <Automatic-Module-Name>dev.dispatch</Automatic-Module-Name>
+                        </manifestEntries>
+                    </archive>
+                </configuration>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-shade-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <!-- Spring Boot's own execution, which is for executable jars -->
+                        <id>default</id>
+                        <configuration combine.self="override">
+                            <createDependencyReducedPom>false</createDependencyReducedPom>
+                            <artifactSet>
+                                <includes>
+                                    <include>dev.dispatch:dispatch-core</include>
+                                    <include>com.hazelcast:hazelcast</include>
+                                </includes>
+                            </artifactSet>
+                            <relocations>
+                                <!-- Classes, and with them loggers and the clock -->
+                                <relocation>
+                                    <pattern>com.hazelcast</pattern>
+                                    <shadedPattern>dev.dispatch.shaded.com.hazelcast</shadedPattern>
+                                </relocation>
+                                <!-- The names of system properties -->
+                                <relocation>
+                                    <pattern>hazelcast.</pattern>
+                                    <shadedPattern>dev.dispatch.shaded.hazelcast.</shadedPattern>
+                                </relocation>
+                            </relocations>
+                            <filters>
+                                <filter>
+                                    <!-- Not its JCache provider, which Spring Boot would use, nor its root resources, which would
+                                         hide those of the application's Hazelcast -->
+                                    <artifact>com.hazelcast:hazelcast</artifact>
+                                    <includes>
+                                        <include>com/hazelcast/**</include>
+                                        <include>META-INF/services/com.hazelcast.*</include>
+                                        <!-- By these, scanners know what the jar contains -->
+                                        <include>META-INF/maven/**/pom.properties</include>
+                                        <include>META-INF/*LICENSE</include>
+                                        <include>META-INF/*NOTICE</include>
+                                        <include>LICENSE-ClassGraph.txt</include>
+                                        <include>THIRD-PARTY.txt</include>
+                                        <include>META-INF/attribution.txt</include>
+                                    </includes>
+                                </filter>
+                                <filter>
+                                    <artifact>dev.dispatch:dispatch-core</artifact>
+                                    <excludes>
+                                        <exclude>META-INF/MANIFEST.MF</exclude>
+                                    </excludes>
+                                </filter>
+                            </filters>
+                            <transformers>
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                                    <resource>META-INF/NOTICE</resource>
+                                </transformer>
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                                    <resource>META-INF/LICENSE</resource>
+                                    <file>${dispatch.root}/LICENSE</file>
+                                </transformer>
+                            </transformers>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-failsafe-plugin</artifactId>
+                <configuration>
+                    <systemPropertyVariables>
+                        <dispatch.version>${project.version}</dispatch.version>
+                        <dependency-plugin.version>${maven-dependency-plugin.version}</dependency-plugin.version>
+                    </systemPropertyVariables>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
+
+    <profiles>
+        <profile>
+            <id>release</id>
+            <activation>
+                <property>
+                    <name>release.folder</name>
+                </property>
+            </activation>
+            <properties>
+                <core.sources>${dispatch.root}/src/core/src/main/java</core.sources>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-jar-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>sources</id>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                                <configuration>
+                                    <classifier>sources</classifier>
+                                    <classesDirectory>${core.sources}</classesDirectory>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-javadoc-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <goals>
+                                    <goal>jar</goal>
+                                </goals>
+                                <configuration>
+                                    <sourcepath>${core.sources}</sourcepath>
+                                    <sourceFileIncludes>
+                                        <include>dev/dispatch/worker/*.java</include>
+                                        <include>dev/dispatch/registry/*.java</include>
+                                    </sourceFileIncludes>
+                                    <doclint>all,-missing</doclint>
+                                    <detectOfflineLinks>false</detectOfflineLinks>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.cyclonedx</groupId>
+                        <artifactId>cyclonedx-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <!-- Spring Boot's own execution, whose file in the jar would pass for the SBOM of the application -->
+                                <id>default</id>
+                                <phase>none</phase>
+                            </execution>
+                            <execution>
+                                <id>library</id>
+                                <goals>
+                                    <goal>makeBom</goal>
+                                </goals>
+                                <configuration>
+                                    <outputFormat>json</outputFormat>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
+</project>

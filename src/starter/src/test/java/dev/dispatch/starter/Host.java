@@ -1,0 +1,127 @@
+package dev.dispatch.starter;
+
+import static java.util.stream.Collectors.joining;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.boot.SpringBootVersion;
+
+/** The dependencies of an application to which a team adds Dispatch. Each has Spring MVC. */
+enum Host {
+    MINIMAL(SpringBootVersion.getVersion()),
+    /** Like Spring Petclinic, it has the API of JCache but no provider. */
+    CACHE_API(
+            "4.0.0",
+            boot("cache"),
+            boot("actuator"),
+            "javax.cache:cache-api",
+            "com.github.ben-manes.caffeine:caffeine"),
+    CACHE_PROVIDER(
+            SpringBootVersion.getVersion(), boot("cache"), boot("actuator"), "com.github.ben-manes.caffeine:jcache"),
+    OWN_HAZELCAST("4.1.0", "com.hazelcast:hazelcast"),
+    /** Has the two libraries that the starter brings: Spring Boot's classic starter adds beans for them. */
+    CLASSIC(
+            SpringBootVersion.getVersion(),
+            boot("classic"),
+            "io.micrometer:micrometer-core",
+            "org.springframework:spring-jdbc"),
+    BOOT_3("3.5.0");
+
+    static final Path JAR = Path.of("src/starter/target/dispatch-spring-boot-starter-%s.jar".formatted(Maven.VERSION));
+
+    /** What a team adds. */
+    enum With {
+        NOTHING(""),
+        STARTER(dispatch("dispatch-spring-boot-starter", "jar")),
+        /** Its jar is empty, and is built after these tests. */
+        BUNDLE(dispatch("dispatch", "pom")),
+        /** A plain Hazelcast, like that of the first release. */
+        CORE(dispatch("dispatch-core", "jar"));
+
+        private final String dependency;
+
+        With(String dependency) {
+            this.dependency = dependency;
+        }
+    }
+
+    private final String version;
+    private final String dependencies;
+
+    Host(String version, String... dependencies) {
+        this.version = version;
+        this.dependencies = Stream.concat(Stream.of(boot("web")), Stream.of(dependencies))
+                .map(each -> dependency(each, ""))
+                .collect(joining());
+    }
+
+    /** Resolves all class paths in one run of Maven, from the poms and jars that users get. */
+    static void resolveAll(Path folder) throws IOException, InterruptedException {
+        Maven maven = Maven.withoutDispatch(folder.resolve("repository"));
+        maven.install("dispatch-parent", "pom", Path.of("pom.xml"));
+        maven.install("dispatch-core", "pom", Path.of("src/core/pom.xml"));
+        maven.install("dispatch-core", "jar", Path.of("src/core/target/dispatch-core-%s.jar".formatted(Maven.VERSION)));
+        maven.install("dispatch-spring-boot-starter", "pom", Path.of("src/starter/pom.xml"));
+        maven.install("dispatch-spring-boot-starter", "jar", JAR);
+        maven.install("dispatch", "pom", Path.of("src/bundle/pom.xml"));
+        StringBuilder modules = new StringBuilder();
+        for (Host host : values()) {
+            for (With with : With.values()) {
+                if (host == MINIMAL || with != With.CORE) {
+                    modules.append("<module>%s</module>".formatted(host.module(with)));
+                    writePom(folder.resolve(host.module(with)), host.pom(with));
+                }
+            }
+        }
+        writePom(folder, "<packaging>pom</packaging><modules>%s</modules>".formatted(modules));
+        String plugin =
+                "org.apache.maven.plugins:maven-dependency-plugin:" + System.getProperty("dependency-plugin.version");
+        maven.run(folder, plugin + ":build-classpath", "-Dmdep.outputFile=classpath");
+    }
+
+    /** The jars, after {@link #resolveAll}. */
+    List<Path> jars(Path folder, With with) throws IOException {
+        return Stream.of(Files.readString(folder.resolve(module(with)).resolve("classpath"))
+                        .split(File.pathSeparator, -1))
+                .filter(file -> file.endsWith(".jar"))
+                .map(Path::of)
+                .toList();
+    }
+
+    private String module(With with) {
+        return this + "-" + with;
+    }
+
+    private String pom(With with) {
+        String boot = dependency(
+                "org.springframework.boot:spring-boot-dependencies",
+                "<version>%s</version><type>pom</type><scope>import</scope>".formatted(version));
+        return "<dependencyManagement><dependencies>%s</dependencies></dependencyManagement><dependencies>%s</dependencies>"
+                .formatted(boot, dependencies + with.dependency);
+    }
+
+    private static void writePom(Path folder, String content) throws IOException {
+        Files.writeString(
+                Files.createDirectories(folder).resolve("pom.xml"), """
+                <project><modelVersion>4.0.0</modelVersion>
+                <groupId>com.example</groupId><artifactId>%s</artifactId><version>1</version>%s</project>""".formatted(folder.getFileName(), content));
+    }
+
+    private static String boot(String starter) {
+        return "org.springframework.boot:spring-boot-starter-" + starter;
+    }
+
+    private static String dispatch(String artifact, String type) {
+        return dependency(
+                "dev.dispatch:" + artifact, "<version>%s</version><type>%s</type>".formatted(Maven.VERSION, type));
+    }
+
+    private static String dependency(String coordinates, String more) {
+        return "<dependency><groupId>%s</artifactId>%s</dependency>"
+                .formatted(coordinates.replace(":", "</groupId><artifactId>"), more);
+    }
+}

@@ -1,0 +1,62 @@
+package dev.dispatch.starter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.SettingNames;
+import dev.dispatch.engine.turn.WorkerSettings;
+import java.io.IOException;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What the starter's jar contains. */
+class JarIT {
+    @AutoClose
+    private final ZipFile jar = new ZipFile(Host.JAR.toFile());
+
+    JarIT() throws IOException {}
+
+    @Test
+    void noFileCanHideOneOfTheApplication() {
+        assertThat(jar.stream().filter(entry -> !entry.isDirectory()).map(ZipEntry::getName))
+                .filteredOn(name -> !name.matches("(META-INF/services/)?(dev.)?dispatch[./].*"))
+                .allMatch(
+                        name -> name.matches(
+                                "(?i).*(licen[cs]e|notice|third-party|attribution).*|META-INF/(MANIFEST.MF|maven/.*|.*spring.*)"));
+    }
+
+    @Test
+    void noticesSayThatHazelcastIsModified() throws IOException {
+        assertThat(read("META-INF/NOTICE")).contains("a modified copy of Hazelcast", "the Agrona project");
+        assertThat(read("META-INF/LICENSE")).contains("Apache License");
+        assertThat(read("META-INF/maven/com.hazelcast/hazelcast/pom.properties"))
+                .contains("version=");
+    }
+
+    @Test
+    void metadataListsExactlyTheSettingsOfTheLibrary() throws IOException {
+        JsonNode metadata = JsonMapper.shared().readTree(read("META-INF/spring-configuration-metadata.json"));
+        JsonNode properties = metadata.get("properties");
+
+        assertThat(properties.findValuesAsString("name"))
+                .containsExactlyInAnyOrderElementsOf(Stream.concat(
+                                SettingNames.of(DispatchProperties.class).stream(),
+                                Stream.of("web.enabled", "web.path", "workers"))
+                        .map(name -> "dispatch." + name)
+                        .toList());
+        // An IDE completes the settings of a kind from this type
+        assertThat(properties.findValuesAsString("type"))
+                .contains("java.util.Map<java.lang.String,%s>".formatted(WorkerSettings.class.getName()));
+        assertThat(metadata.get("hints").findValuesAsString("value")).containsExactly("none", "application", "sqlite");
+    }
+
+    private String read(String name) throws IOException {
+        return new String(jar.getInputStream(jar.getEntry(name)).readAllBytes(), UTF_8);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.dispatch.starter;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Maven with a local repository of its own, which shares everything but Dispatch with the real one. */
+record Maven(Path repository) {
+    static final String VERSION = System.getProperty("dispatch.version");
+
+    static Maven withoutDispatch(Path repository) throws IOException {
+        Path real = Path.of(System.getProperty("localRepository"));
+        linkAllBut("dev", real, repository);
+        linkAllBut("dispatch", Files.createDirectories(real.resolve("dev")), repository.resolve("dev"));
+        return new Maven(repository);
+    }
+
+    private static void linkAllBut(String name, Path real, Path folder) throws IOException {
+        Files.createDirectories(folder);
+        try (Stream<Path> entries = Files.list(real)) {
+            for (Path entry : entries.filter(each -> !each.endsWith(name)).toList()) {
+                Files.createSymbolicLink(folder.resolve(entry.getFileName()), entry);
+            }
+        }
+    }
+
+    /** Puts a file of Dispatch into the repository, as its pom or its jar. */
+    void install(String artifact, String type, Path file) throws IOException {
+        Path folder = Files.createDirectories(repository.resolve(Path.of("dev/dispatch", artifact, VERSION)));
+        Files.copy(file, folder.resolve("%s-%s.%s".formatted(artifact, VERSION, type)));
+    }
+
+    void run(Path project, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                "env",
+                "MAVEN_OPTS=-XX:TieredStopAtLevel=1",
+                Path.of("mvnw").toAbsolutePath().toString(),
+                "-B",
+                "-q",
+                "-Dmaven.repo.local=" + repository));
+        command.addAll(List.of(arguments));
+        Program.start(project, command).awaitExit(0);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.dispatch.starter;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** A process whose output goes to a file. Closing kills it. */
+record Program(Process process, Path log) implements AutoCloseable {
+    static Program start(Path folder, List<String> command) throws IOException {
+        Path log = Files.createTempFile(folder, "output", ".log");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment().keySet().removeIf(name -> name.startsWith("DISPATCH_"));
+        return new Program(builder.start(), log);
+    }
+
+    /** Starts a JVM that is tuned for a short life. */
+    static Program java(Path folder, List<String> arguments) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Stream<String> jvm = Stream.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
+        return start(folder, Stream.concat(jvm, arguments.stream()).toList());
+    }
+
+    String output() throws IOException {
+        return new String(Files.readAllBytes(log), UTF_8);
+    }
+
+    void awaitOutput(String text) throws IOException {
+        await().atMost(Duration.ofMinutes(2)).until(() -> !process.isAlive() || output().contains(text));
+        assertThat(output()).contains(text);
+    }
+
+    /** Waits for the end, and returns the output. */
+    String awaitExit(int status) throws IOException, InterruptedException {
+        try {
+            assertThat(process.waitFor(10, TimeUnit.MINUTES)).as(output()).isTrue();
+            assertThat(process.exitValue()).as(output()).isEqualTo(status);
+            return output();
+        } finally {
+            close();
+        }
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

@@ -1,0 +1,224 @@
+package dev.dispatch.starter;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.example.host.HostApplication;
+import com.example.host.Inventory;
+import dev.dispatch.starter.Host.With;
+import dev.dispatch.testing.FreePorts;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.web.client.RestClient;
+
+/** Applications with the jar that users get, each in a process of its own. */
+class StarterIT {
+    private static final Path CLASSES =
+            Path.of("src/starter/target/test-classes").toAbsolutePath();
+    private static final String MAIN = HostApplication.class.getName();
+    private static final String TURN = "Turn of a worker from ";
+
+    /** What Dispatch and the workers of the host may add to its inventory. */
+    private static final String OWN = "bean (counter\\w*|scopedTarget.counter): .*|bean .*: \\w+ dev\\.dispatch\\..*"
+            + "|bean dispatchWorkersRoutes: .*|(logger|clock) dev\\.dispatch\\..*"
+            // Matches because of Micrometer, and stays empty without a registry
+            + "|bean .*TomcatMetricsAutoConfiguration";
+
+    @TempDir
+    static Path folder;
+
+    private final List<Program> programs = new ArrayList<>();
+
+    /** The members of a test take the first 20 ports. */
+    private final int ports = FreePorts.first();
+
+    @BeforeAll
+    static void resolve() throws Exception {
+        Host.resolveAll(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        programs.forEach(Program::close);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "CACHE_API,      STARTER, cache pets: com.github.benmanes.caffeine.cache.",
+        "CACHE_PROVIDER, BUNDLE,  cache pets: com.github.benmanes.caffeine.jcache.",
+        "OWN_HAZELCAST,  STARTER, MBean com.hazelcast: HazelcastInstance",
+        "CLASSIC,        BUNDLE,  route {GET [/dispatch]}"
+    })
+    void applicationStaysAsItIs(Host host, With with, String fact) throws IOException {
+        Program before = start(host, With.NOTHING);
+        Program after = start(host, with);
+
+        List<String> facts = inventory(before);
+        assertThat(facts).anyMatch(each -> each.startsWith(fact));
+        assertThat(inventory(after)).contains("clock dev.dispatch.shaded.com.hazelcast: SteadyClock");
+        assertThat(inventory(after))
+                .filteredOn(each -> !each.matches(OWN))
+                .hasSameElementsAs(
+                        facts.stream().filter(each -> !each.matches(OWN)).toList());
+        after.awaitOutput(TURN);
+        assertThat(get(after, "/dispatch")).isEqualTo("parcels");
+        assertThat(get(after, "/dispatch/api/workers")).contains("\"counter\"");
+    }
+
+    @Test
+    void starterAddsAtMost25MegabytesAndNoDriverOrPool() throws IOException {
+        List<Path> added = new ArrayList<>(Host.MINIMAL.jars(folder, With.STARTER));
+        added.removeAll(Host.MINIMAL.jars(folder, With.NOTHING));
+
+        assertThat(added.stream().mapToLong(jar -> jar.toFile().length()).sum()).isLessThan(25_000_000);
+        assertThat(added)
+                .map(StarterIT::artifact)
+                .containsExactlyInAnyOrder(
+                        "dispatch-spring-boot-starter", "micrometer-core", "HdrHistogram", "spring-jdbc", "spring-tx");
+    }
+
+    @Test
+    void releasedCoordinatesAddTheirDrivers() throws IOException {
+        List<Path> added = new ArrayList<>(Host.MINIMAL.jars(folder, With.BUNDLE));
+        added.removeAll(Host.MINIMAL.jars(folder, With.STARTER));
+
+        assertThat(added).map(StarterIT::artifact).contains("postgresql", "sqlite-jdbc");
+    }
+
+    @Test
+    void allVersionsOfSpringBoot4ShareOneCluster() throws IOException {
+        Program oldest = start(Host.CACHE_API, With.STARTER);
+        oldest.awaitOutput(HostApplication.READY);
+        List<Program> instances =
+                List.of(oldest, start(Host.OWN_HAZELCAST, With.STARTER), start(Host.MINIMAL, With.STARTER));
+
+        for (Program instance : instances) {
+            for (String version : List.of("4.0.0", "4.1.0", SpringBootVersion.getVersion())) {
+                instance.awaitOutput(TURN + version);
+            }
+        }
+    }
+
+    /** A start takes only some of the paths through the code. */
+    @Test
+    void coreCompilesAgainstTheOldestSpringBoot(@TempDir Path classes) throws IOException {
+        String oldest =
+                classPath(Host.CACHE_API, With.BUNDLE) + File.pathSeparator + classPath(Host.MINIMAL, With.CORE);
+
+        compile(Path.of("src/core/src/main/java"), oldest, classes);
+    }
+
+    @Test
+    void springBoot3IsRefusedBeforeAnyBeanExists() throws Exception {
+        assertThat(start(Host.BOOT_3, With.BUNDLE).awaitExit(1))
+                .contains("Dispatch needs Spring Boot 4.0 or later, but this application has 3.5.0")
+                .doesNotContain(HostApplication.CREATED, "\tat ");
+    }
+
+    @Test
+    void applicationRunsAfterAheadOfTimeProcessing(@TempDir Path generated) throws Exception {
+        String classPath = classPath(Host.MINIMAL, With.STARTER) + File.pathSeparator + generated;
+        String to = generated.toString();
+        String processor = "org.springframework.boot.SpringApplicationAotProcessor";
+        Program.java(folder, List.of("-cp", classPath, processor, MAIN, to, to, to, "com.example", "host"))
+                .awaitExit(0);
+        compile(generated, classPath, generated);
+
+        Program application = start(classPath, "-Dspring.aot.enabled=true");
+
+        application.awaitOutput("Starting AOT-processed");
+        application.awaitOutput(TURN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CORE, STARTER", "STARTER, CORE"})
+    void plainAndRelocatedMembersRefuseEachOther(With first, With second) throws Exception {
+        Program running = start(Host.MINIMAL, first);
+        running.awaitOutput(HostApplication.READY);
+
+        assertThat(start(Host.MINIMAL, second).awaitExit(1))
+                .contains("stop all its instances first (on Kubernetes, use Recreate once)")
+                .doesNotContain(TURN, "\tat ");
+        assertThat(get(running, "/dispatch/api/workers")).contains("\"workers\":50");
+    }
+
+    private Program start(Host host, With with) throws IOException {
+        // Only the application's own Hazelcast must obey hazelcast.jmx
+        return host == Host.OWN_HAZELCAST
+                ? start(classPath(host, with), "-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30))
+                : start(classPath(host, with));
+    }
+
+    private Program start(String classPath, String... flags) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of(flags));
+        arguments.addAll(List.of(
+                "-cp",
+                classPath,
+                MAIN,
+                "--server.address=127.0.0.1",
+                "--server.port=" + port(programs.size()),
+                "--spring.cache.cache-names=pets",
+                "--dispatch.cluster.name=host-" + ports,
+                "--dispatch.cluster.port=" + ports));
+        Program program = Program.java(folder, arguments);
+        programs.add(program);
+        return program;
+    }
+
+    private int port(int program) {
+        return ports + 20 + program;
+    }
+
+    private String get(Program program, String path) {
+        return RestClient.create("http://127.0.0.1:" + port(programs.indexOf(program)))
+                .get()
+                .uri(path)
+                .retrieve()
+                .body(String.class);
+    }
+
+    private static List<String> inventory(Program program) throws IOException {
+        program.awaitOutput(HostApplication.READY);
+        return program.output()
+                .lines()
+                .filter(line -> line.startsWith(Inventory.PREFIX))
+                .map(line -> line.substring(Inventory.PREFIX.length()))
+                .toList();
+    }
+
+    private static String classPath(Host host, With with) throws IOException {
+        return Stream.concat(Stream.of(CLASSES), host.jars(folder, with).stream())
+                .map(Path::toString)
+                .collect(joining(File.pathSeparator));
+    }
+
+    private static String artifact(Path jar) {
+        return jar.getName(jar.getNameCount() - 3).toString();
+    }
+
+    private static void compile(Path sources, String classPath, Path classes) throws IOException {
+        try (Stream<Path> files = Files.walk(sources)) {
+            String[] arguments = Stream.concat(
+                            Stream.of("-proc:none", "-parameters", "-cp", classPath, "-d", classes.toString()),
+                            files.map(Path::toString).filter(file -> file.endsWith(".java")))
+                    .toArray(String[]::new);
+            ByteArrayOutputStream errors = new ByteArrayOutputStream();
+            int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments);
+            assertThat(status).as("%s", errors).isZero();
+        }
+    }
+}
