@@ -25,7 +25,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
 
-/** The beans of a center inside of an application. Not annotated as a configuration, so that only {@link WorkerEngine} uses it. */
+/** The beans of the engine inside an application. Not annotated as a configuration, so that only {@link WorkerEngine} uses it. */
 @EnableConfigurationProperties(DispatchProperties.class)
 @ComponentScan("dev.dispatch.engine.cluster")
 class EmbeddedInstance {

@@ -11,18 +11,18 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.EventListener;
 
-/** Tells the application what happens to its center. */
+/** Tells the application what happens to its instance. */
 record InstanceEventLog(ApplicationEventPublisher application) {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     @EventListener
     void log(Left event) {
-        log.info("{} left; its workers have moved to the other centers", event.city());
+        log.info("{} left; its workers have moved to the other instances", event.city());
     }
 
     @EventListener
     void log(Lost event) {
-        log.warn("Lost {}; the other centers take over its workers", event.city());
+        log.warn("Lost {}; the other instances take over its workers", event.city());
     }
 
     @EventListener

@@ -42,7 +42,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
- * Runs a dispatch center inside of an application, for its workers. The center has a context of its own, so its beans neither replace nor use
+ * Runs the workers of an application. The engine has a context of its own, so its beans neither replace nor use
  * those of the application.
  */
 final class WorkerEngine
@@ -63,7 +63,7 @@ final class WorkerEngine
 
     private final Map<String, KindRunner<?>> kinds = new ConcurrentSkipListMap<>();
     private final Map<String, RosterClient> clients = new ConcurrentHashMap<>();
-    private final AnnotationConfigApplicationContext center;
+    private final AnnotationConfigApplicationContext context;
     private final InstantSource clock = InstantSource.system();
     private final @Nullable BeanFactory database;
     private Optional<WorkerStore> store = Optional.empty();
@@ -75,21 +75,21 @@ final class WorkerEngine
     /**
      * Starts nothing yet.
      *
-     * @param center has everything but {@link EmbeddedInstance}, and is not refreshed
+     * @param context has everything but {@link EmbeddedInstance}, and is not refreshed
      * @param database the application, if its database keeps the workers
      */
-    WorkerEngine(AnnotationConfigApplicationContext center, @Nullable BeanFactory database) {
-        this.center = center;
+    WorkerEngine(AnnotationConfigApplicationContext context, @Nullable BeanFactory database) {
+        this.context = context;
         this.database = database;
-        center.register(EmbeddedInstance.class);
-        center.registerBean(
+        context.register(EmbeddedInstance.class);
+        context.registerBean(
                 MemberConfigCustomizer.class,
                 () -> config -> config.getMemberAttributeConfig()
                         .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
                         .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
-        // Before the center gets rosters, whose turns would be late meanwhile
-        center.registerBean(SmartInitializingSingleton.class, () -> this::startKinds);
-        center.addApplicationListener(event -> {
+        // Before this instance gets rosters, whose turns would be late meanwhile
+        context.registerBean(SmartInitializingSingleton.class, () -> this::startKinds);
+        context.addApplicationListener(event -> {
             if (event instanceof AvailabilityChangeEvent<?> change && change.getState() == LivenessState.BROKEN) {
                 breakDown();
             }
@@ -109,12 +109,12 @@ final class WorkerEngine
         return kinds;
     }
 
-    Instances centers() {
-        return center.getBean(Instances.class);
+    Instances instances() {
+        return context.getBean(Instances.class);
     }
 
     AloneCheck alone() {
-        return center.getBean(AloneCheck.class);
+        return context.getBean(AloneCheck.class);
     }
 
     /** Only a {@code SpringApplication} says when it is ready. */
@@ -126,14 +126,14 @@ final class WorkerEngine
     @Override
     public void start() {
         try {
-            center.refresh();
+            context.refresh();
         } catch (RuntimeException e) {
             stopKinds(); // their threads would keep the process
             throw e;
         }
         running = true;
         store.ifPresent(this::awaitLoaded);
-        background.setErrorHandler(center.getBean(TaskFailures.class).of("schedules"));
+        background.setErrorHandler(context.getBean(TaskFailures.class).of("schedules"));
         background.initialize();
         if (awaitsReadiness) {
             var unused =
@@ -148,7 +148,7 @@ final class WorkerEngine
         opened.awaitLoaded();
         // After a full stop, the instance that started first loads all workers
         long start = System.nanoTime();
-        while (centers().self().state() == Instance.State.JOINING
+        while (instances().self().state() == Instance.State.JOINING
                 && System.nanoTime() - start < START.toNanos()
                 && !clients.values().stream()
                         .allMatch(client -> client.rosters().wereLoaded())) {
@@ -173,8 +173,8 @@ final class WorkerEngine
     private synchronized void takeTurns() {
         if (running && !takesTurns) {
             takesTurns = true;
-            center.getBean(Drain.class).takeWorkers();
-            Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
+            context.getBean(Drain.class).takeWorkers();
+            Cluster cluster = context.getBean(HazelcastInstance.class).getCluster();
             kinds.forEach((name, kind) -> kind.takeTurns(background, () -> EmbeddedInstance.processes(cluster, name)));
         }
     }
@@ -189,27 +189,27 @@ final class WorkerEngine
     }
 
     private void startKinds() {
-        DispatchProperties properties = center.getBean(DispatchProperties.class);
-        store = WorkerStore.open(properties, database, center.getBean(TaskFailures.class));
-        HeapBudget heap = HeapBudget.of(centers(), properties, clients.values());
+        DispatchProperties properties = context.getBean(DispatchProperties.class);
+        store = WorkerStore.open(properties, database, context.getBean(TaskFailures.class));
+        HeapBudget heap = HeapBudget.of(instances(), properties, clients.values());
         kinds.values().forEach(kind -> start(kind, properties, heap));
-        center.getBean(Drain.class).awaitTurns(() -> kinds.values().stream().allMatch(KindRunner::isIdle));
+        context.getBean(Drain.class).awaitTurns(() -> kinds.values().stream().allMatch(KindRunner::isIdle));
         Map<String, Rosters> rosters = new HashMap<>();
         clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
         boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED
                 || kinds.values().stream()
                         .anyMatch(runner -> runner.kind().settings().awaitStore());
         store.ifPresent(opened -> opened.start(rosters, isAwaited));
-        Cluster cluster = center.getBean(HazelcastInstance.class).getCluster();
+        Cluster cluster = context.getBean(HazelcastInstance.class).getCluster();
         // Only this instance can hold the workers of a kind that the others lack
         if (cluster.getMembers().stream()
                 .allMatch(other ->
                         EmbeddedInstance.missingKinds(cluster, other).findAny().isEmpty())) {
-            center.getBean(Drain.class).defer();
+            context.getBean(Drain.class).defer();
         }
         log.info(
                 "{} runs the workers of {} in the cluster {}, at {}; other instances: {}",
-                centers().self().city(),
+                instances().self().city(),
                 String.join(", ", kinds.keySet()),
                 properties.cluster().name(),
                 cluster.getLocalMember().getAddress(),
@@ -221,10 +221,10 @@ final class WorkerEngine
     }
 
     private void start(KindRunner<?> runner, DispatchProperties properties, HeapBudget heap) {
-        HazelcastInstance member = center.getBean(HazelcastInstance.class);
-        TaskFailures failures = center.getBean(TaskFailures.class);
+        HazelcastInstance member = context.getBean(HazelcastInstance.class);
+        TaskFailures failures = context.getBean(TaskFailures.class);
         String kind = runner.kind().name();
-        RosterClient client = runner.connect(member, centers(), store.isPresent(), properties, failures);
+        RosterClient client = runner.connect(member, instances(), store.isPresent(), properties, failures);
         clients.put(kind, client);
         runner.start(member, client, heap, store, failures);
     }
@@ -244,11 +244,11 @@ final class WorkerEngine
             }
         }
         stopKinds();
-        center.close();
+        context.close();
     }
 
     private boolean awaitDrained(Duration patience) {
-        LifecycleService member = center.getBean(HazelcastInstance.class).getLifecycleService();
+        LifecycleService member = context.getBean(HazelcastInstance.class).getLifecycleService();
         long start = System.nanoTime();
         while (!kinds.values().stream().allMatch(KindRunner::haveTurnsEnded)) {
             if (!member.isRunning() || System.nanoTime() - start > patience.toNanos()) {
@@ -268,7 +268,7 @@ final class WorkerEngine
         clients.values().forEach(RosterClient::close);
     }
 
-    /** Spring's tests pause the contexts that they cache, but a center cannot start twice. */
+    /** Spring's tests pause the contexts that they cache, but the engine cannot start twice. */
     @Override
     public boolean isPauseable() {
         return false;

@@ -56,7 +56,7 @@ class WorkersAutoConfiguration {
     /** The starter relocates this name, so the loggers of an application's own Hazelcast keep their levels. */
     private static final String HAZELCAST_LOGGER = "com.hazelcast";
 
-    /** The values of {@code dispatch.store.type} in an application. Other centers do not know the first. */
+    /** The values of {@code dispatch.store.type} in an application. The engine does not know the first. */
     private enum StoreType {
         APPLICATION,
         SQLITE,
@@ -75,15 +75,15 @@ class WorkersAutoConfiguration {
                 bind(application.getEnvironment(), STORE, StoreType.class).orElse(StoreType.NONE);
         ConfigurableEnvironment environment = environment(application, store);
         bind(environment, "dispatch", DispatchProperties.class); // refuses an invalid setting before anything starts
-        AnnotationConfigApplicationContext center = new AnnotationConfigApplicationContext();
-        center.setEnvironment(environment);
-        center.registerBean(LoggingSystem.class, () -> loggers);
-        center.registerBean(MeterRegistry.class, () -> meters.getIfAvailable(SimpleMeterRegistry::new));
-        center.registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
-        return new WorkerEngine(center, store == StoreType.APPLICATION ? application : null);
+        AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+        context.setEnvironment(environment);
+        context.registerBean(LoggingSystem.class, () -> loggers);
+        context.registerBean(MeterRegistry.class, () -> meters.getIfAvailable(SimpleMeterRegistry::new));
+        context.registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
+        return new WorkerEngine(context, store == StoreType.APPLICATION ? application : null);
     }
 
-    /** Hazelcast logs each connection to a lost center, and more that is expected, with stack traces. */
+    /** Hazelcast logs each connection to a lost member, and more that is expected, with stack traces. */
     private static void silenceHazelcast(LoggingSystem loggers) {
         // Not a property: the level can also come from a group of loggers or from logback.xml
         LoggerConfiguration logger = loggers.getLoggerConfiguration(HAZELCAST_LOGGER);

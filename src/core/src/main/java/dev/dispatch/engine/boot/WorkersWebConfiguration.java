@@ -33,7 +33,7 @@ class WorkersWebConfiguration {
 
     @Bean
     RouterFunction<?> dispatchWorkersRoutes(Environment settings, WorkerEngine engine, ApplicationRoutes own) {
-        ConsoleRoutes console = new ConsoleRoutes(path(settings), engine.kinds(), engine::centers, engine::alone);
+        ConsoleRoutes console = new ConsoleRoutes(path(settings), engine.kinds(), engine::instances, engine::alone);
         return RouterFunctions.nest(own.negate(), console.routes());
     }
 

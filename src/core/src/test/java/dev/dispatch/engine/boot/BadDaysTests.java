@@ -131,7 +131,7 @@ class BadDaysTests {
         jobs.enlist("slow", "ignores interrupts");
         await().until(() -> BEGUN.contains("slow"));
         start();
-        Instances centers = instances.get(0).getBean(WorkerEngine.class).centers();
+        Instances centers = instances.get(0).getBean(WorkerEngine.class).instances();
         await().until(() -> centers.all().size() == 2);
 
         centers.setDrained(centers.all().get(0), true);

@@ -89,7 +89,7 @@ class ReleasedWorkersApiTests {
     /** Sends a method, an address and optionally JSON. Returns the status, the media type, and each field with its type. */
     private List<String> answer(String request) {
         String self =
-                application.getBean(WorkerEngine.class).centers().self().id().toString();
+                application.getBean(WorkerEngine.class).instances().self().id().toString();
         String[] parts = request.replace("{self}", self).split(" ", 3);
         var call = mvc.method(HttpMethod.valueOf(parts[0])).uri(URI.create(parts[1]));
         if (parts.length == 3) {

@@ -179,7 +179,7 @@ class StartAndStopTests {
 
         start(
                 instance -> {
-                    await().until(() -> old.getBean(WorkerEngine.class).centers().all().stream()
+                    await().until(() -> old.getBean(WorkerEngine.class).instances().all().stream()
                             .anyMatch(center -> center.state() == Instance.State.JOINING));
                     old.close();
                     assertThat(jobs(instance).stream()).hasSize(100);
@@ -188,8 +188,8 @@ class StartAndStopTests {
     }
 
     private static HazelcastInstance member(ConfigurableApplicationContext instance) {
-        Object center = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "center");
-        return ((ApplicationContext) Objects.requireNonNull(center)).getBean(HazelcastInstance.class);
+        Object context = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "context");
+        return ((ApplicationContext) Objects.requireNonNull(context)).getBean(HazelcastInstance.class);
     }
 
     @Test

@@ -47,8 +47,8 @@ class UnstartedApplication {
 
     /** The settings that the engine would start with. */
     static DispatchProperties properties(ApplicationContext application) {
-        Object center = ReflectionTestUtils.getField(application.getBean(WorkerEngine.class), "center");
-        return Binder.get(((ApplicationContext) Objects.requireNonNull(center)).getEnvironment())
+        Object context = ReflectionTestUtils.getField(application.getBean(WorkerEngine.class), "context");
+        return Binder.get(((ApplicationContext) Objects.requireNonNull(context)).getEnvironment())
                 .bindOrCreate("dispatch", DispatchProperties.class);
     }
 

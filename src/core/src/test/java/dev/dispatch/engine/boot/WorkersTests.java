@@ -119,8 +119,8 @@ class WorkersTests {
     }
 
     private static void crash(ConfigurableApplicationContext instance) {
-        Object center = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "center");
-        ((ApplicationContext) Objects.requireNonNull(center))
+        Object context = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "context");
+        ((ApplicationContext) Objects.requireNonNull(context))
                 .getBean(HazelcastInstance.class)
                 .getLifecycleService()
                 .terminate();

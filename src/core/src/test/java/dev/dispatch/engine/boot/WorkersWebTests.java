@@ -264,9 +264,9 @@ class WorkersWebTests {
     @Test
     @NeedsBrowser
     void consoleDrainsAndResumesAnotherInstance() {
-        String self = "/dispatch/api/centers/" + engine.centers().self().id();
-        assertProblem(call("POST", self + "/drain"), 409, "it is the last active center");
-        assertProblem(call("POST", "/dispatch/api/centers/" + new UUID(0, 0) + "/drain"), 404, "There is no center");
+        String self = "/dispatch/api/centers/" + engine.instances().self().id();
+        assertProblem(call("POST", self + "/drain"), 409, "it is the last active instance");
+        assertProblem(call("POST", "/dispatch/api/centers/" + new UUID(0, 0) + "/drain"), 404, "There is no instance");
         String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members")
                 .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
                 .toArray(String[]::new);
@@ -275,7 +275,7 @@ class WorkersWebTests {
                 Browser browser = open("")) {
             browser.click("[aria-label='Drain Metropolis']");
             browser.awaitText("#instances", "Metropolis drained");
-            assertThat(other.getBean(WorkerEngine.class).centers().self().state())
+            assertThat(other.getBean(WorkerEngine.class).instances().self().state())
                     .isEqualTo(Instance.State.DRAINED);
             browser.click("[aria-label='Drain Gotham']");
             browser.awaitText("#outcome", "Cannot drain Gotham");
