@@ -11,7 +11,7 @@ export async function showCenters(refresh) {
     const [verb, doing] = center.state === "ACTIVE" ? ["Drain", "Draining"] : ["Resume", "Resuming"];
     const button = $("button", item);
     write($("strong", item), center.city);
-    write($("span", item), center.state.toLowerCase() + (center.self ? ", this center" : ""));
+    write($("span", item), center.state.toLowerCase() + (center.self ? ", this instance" : ""));
     write(button, verb);
     button.ariaLabel = `${verb} ${center.city}`;
     button.hidden = center.state === "LEAVING" || (centers.length === 1 && verb === "Drain");

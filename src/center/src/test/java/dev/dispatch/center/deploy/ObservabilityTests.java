@@ -41,7 +41,7 @@ class ObservabilityTests {
 
     @Test
     void documentedMetricsExist() throws IOException {
-        knowsAllIn(Files.readString(Path.of("docs", "operations.md")));
+        knowsAllIn(Files.readString(Path.of("docs/center/operations.md")));
     }
 
     @Test

@@ -96,6 +96,7 @@ public final class StoreLoop {
      */
     public void serve(Map<String, Rosters> kinds, boolean isAwaited) {
         pauseMillis = isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+        rosters.holdsRejected = isAwaited && !table.replaysTurns();
         rosters.kinds = kinds;
         LockSupport.unpark(thread);
     }

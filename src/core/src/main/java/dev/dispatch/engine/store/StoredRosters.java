@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,11 @@ import org.slf4j.LoggerFactory;
  */
 final class StoredRosters {
     private static final long RETRY_MILLIS = 60_000;
+    private static final long HOLD_MILLIS = 1_000;
+
+    /** Bounds the memory if the store rejects the ends of all workers. */
+    private static final int MAX_REJECTED_ENDS = 100_000;
+
     private static final Logger log = LoggerFactory.getLogger(StoredRosters.class);
 
     private record Name(RosterId roster, String worker) {}
@@ -48,7 +54,13 @@ final class StoredRosters {
     private final Runnable progress;
     volatile Map<String, Rosters> kinds = Map.of();
 
-    /** Living workers that the store rejects. */
+    /** Whether a roster with a rejected row does not count as saved, because somebody relies on that. */
+    volatile boolean holdsRejected;
+
+    /** Since when such rosters wait for their next attempt. */
+    private final Map<RosterId, Long> heldAt = new HashMap<>();
+
+    /** Workers and ends that the store rejects. */
     private final Map<Name, WorkerSnapshot> rejected = new HashMap<>();
 
     private long retriedAt;
@@ -166,7 +178,10 @@ final class StoredRosters {
      *
      * @return whether more can follow at once; not if no roster has recorded its save, as the next call would save the same
      */
-    boolean saveNext(Map<RosterId, UnsavedChanges> reported, BooleanSupplier isLate) {
+    boolean saveNext(Map<RosterId, UnsavedChanges> all, BooleanSupplier isLate) {
+        heldAt.values().removeIf(since -> Math.abs(clock.millis() - since) >= HOLD_MILLIS);
+        Map<RosterId, UnsavedChanges> reported = new HashMap<>(all);
+        reported.keySet().removeAll(heldAt.keySet());
         Set<RosterId> whole = incomplete(reported);
         whole.addAll(stale);
         saveCopies(whole, true);
@@ -176,7 +191,7 @@ final class StoredRosters {
             List<RosterId> batch = batches.next();
             Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
             write(workers(changes));
-            Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> markSaved(id, saved.upTo(), false));
+            Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> record(id, saved.upTo(), false));
             changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
             cursor = batch.get(batch.size() - 1);
             isRecorded |= !changes.isEmpty();
@@ -263,7 +278,7 @@ final class StoredRosters {
             // Of another instance's roster, a worker that the copy lacks may be a new one that its owner has just saved
             if (areOwn) {
                 endMissing(batch, now);
-                askAll(batch, (id, copy) -> markSaved(id, copy.upTo(), copy.incomplete()));
+                askAll(batch, (id, copy) -> record(id, copy.upTo(), copy.incomplete()));
                 stale.removeAll(batch.keySet());
             }
         }
@@ -325,7 +340,11 @@ final class StoredRosters {
     private Name reject(Row row, String reason) {
         WorkerSnapshot worker = row.worker();
         Name name = new Name(row.roster(), worker.name());
-        if ((worker.lives() ? rejected.put(name, worker) : rejected.remove(name)) == null) {
+        if (holdsRejected) {
+            heldAt.put(row.roster(), clock.millis());
+        }
+        boolean isKept = worker.lives() || rejected.size() < MAX_REJECTED_ENDS;
+        if ((isKept ? rejected.put(name, worker) : rejected.remove(name)) == null) {
             String who = worker.name()
                     + (row.roster().kind().isEmpty()
                             ? ""
@@ -335,6 +354,11 @@ final class StoredRosters {
             log.warn(line, table.database().place, who, loss, reason);
         }
         return name;
+    }
+
+    /** Tells a roster what is saved, unless it is held. */
+    private CompletionStage<Boolean> record(RosterId id, long position, boolean all) {
+        return heldAt.containsKey(id) ? CompletableFuture.completedStage(false) : markSaved(id, position, all);
     }
 
     private CompletionStage<Boolean> markSaved(RosterId id, long position, boolean all) {

@@ -8,6 +8,7 @@ import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
@@ -101,15 +102,44 @@ class StoreGuardTests {
 
         awaitStored("Ada", "Eve");
         await().until(() -> gauge("dispatch.store.safe") == 0 && gauge("dispatch.store.unsaved") == 2);
-        items.terminate("Bobby");
-        await().until(() -> gauge("dispatch.store.unsaved") == 1);
+
         assertThat(output)
                 .containsOnlyOnce(file + " rejects Bob of items, which is lost when all instances stop")
                 .contains("not Bob");
 
         sql().execute("DROP TRIGGER picky");
         stop();
-        awaitStored("Ada", "Bob", "Eve");
+        awaitStored("Ada", "Bob", "Bobby", "Eve");
+    }
+
+    @Test
+    void rejectedEndIsTriedAgain() {
+        Workers<Item> items = start();
+        items.enlist("Ada", ASLEEP);
+        awaitStored("Ada");
+        sql().execute("CREATE TRIGGER picky BEFORE UPDATE ON dispatch_workers BEGIN SELECT RAISE(ABORT, 'no'); END");
+
+        items.terminate("Ada");
+
+        await().until(() -> gauge("dispatch.store.safe") == 0);
+        sql().execute("DROP TRIGGER picky");
+        stop();
+        assertThat(start().find("Ada")).isEmpty();
+    }
+
+    @Test
+    void rejectedChangeIsNotAcknowledgedAsStored() {
+        Workers<Item> items = start("--dispatch.store.acknowledge=stored");
+        sql().execute(
+                        "CREATE TRIGGER picky BEFORE INSERT ON dispatch_workers WHEN NEW.name = 'Bob' BEGIN SELECT RAISE(ABORT, 'no'); END");
+
+        assertThatThrownBy(() -> items.enlist("Bob", ASLEEP))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageContaining("the store has not confirmed it yet");
+        assertThat(items.enlist("Ada", ASLEEP)).as("in another roster").isTrue();
+
+        sql().execute("DROP TRIGGER picky");
+        awaitStored("Ada", "Bob");
     }
 
     @Test

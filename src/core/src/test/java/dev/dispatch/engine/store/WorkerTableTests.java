@@ -266,7 +266,7 @@ class WorkerTableTests {
 
     /** The names of the devices for which the SQL of the guide finds the address. SQLite has no casts to jsonb. */
     private List<String> queryAsInTheGuide() throws IOException {
-        String guide = Files.readString(Path.of("docs/workers.md"));
+        String guide = Files.readString(Path.of("docs/store.md"));
         String sql = guide.split("```sql\n", -1)[1].split("```", -1)[0].replace("'devices'", "'sites'");
         return new JdbcTemplate(pool)
                 .query(

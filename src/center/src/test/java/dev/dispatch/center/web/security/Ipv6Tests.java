@@ -63,7 +63,7 @@ class Ipv6Tests {
         CenterProperties settings = TestSettings.of(CenterProperties.class, "dispatch.port=" + port);
 
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() -> HttpAddress.requireFree(settings, InetAddress.getByName("::1")))
+                .isThrownBy(() -> HttpAddress.requireFree(settings, InetAddress.getAllByName("::1")[0]))
                 .withMessageContaining("PORT %d is taken", port);
     }
 }
