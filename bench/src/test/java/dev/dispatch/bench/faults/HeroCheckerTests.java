@@ -22,7 +22,8 @@ class HeroCheckerTests {
     private final Instant now = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     private static final String NAME = "Batman";
 
-    private final HeroReading batman = reading(WorkerSnapshot.enlisted(NAME, now.toEpochMilli(), IMMORTAL));
+    private final HeroReading batman = reading(new WorkerSnapshot(
+            NAME, IMMORTAL.initial(), now.toEpochMilli(), 0, IMMORTAL.dueAt(now.toEpochMilli(), 0), 0, null));
     private final HeroChecker checker = new HeroChecker(IMMORTAL);
 
     @Test
