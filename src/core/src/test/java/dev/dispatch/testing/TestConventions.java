@@ -31,7 +31,12 @@ public final class TestConventions {
     static final ArchRule testsThatStartAMemberAreTagged = classes()
             .that()
             .haveSimpleNameEndingWith("Tests")
-            .and(dependOnAnyOf("TestCluster", "SpringBootTest", "HazelcastInstanceFactory"))
+            .and(dependOnAnyOf(
+                    "TestCluster",
+                    "SpringBootTest",
+                    "HazelcastInstanceFactory",
+                    "TestHazelcastFactory",
+                    "DeviceApplication"))
             .should()
             .beMetaAnnotatedWith(tag("cluster"));
 

@@ -128,12 +128,13 @@ class MemberLossTests {
     }
 
     @Test
-    void centerDoesNotAskAgainAfterAnotherRefusal() {
+    void memberDoesNotAskAgainIfItIsIncompatible() {
         members.start();
         Config mismatch = members.config(Map.of()).setProperty("hazelcast.partition.count", "7");
 
-        assertThatExceptionOfType(IllegalStateException.class)
-                .isThrownBy(() -> HazelcastConfiguration.join(mismatch, Duration.ofHours(1)));
+        assertThatExceptionOfType(StartRefusedException.class)
+                .isThrownBy(() -> HazelcastConfiguration.join(mismatch, Duration.ofHours(1)))
+                .withMessageContaining("cannot join");
     }
 
     private HazelcastInstance start(int heartbeatSeconds, int patienceSeconds) {
