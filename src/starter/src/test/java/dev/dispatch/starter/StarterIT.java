@@ -96,7 +96,7 @@ class StarterIT {
         List<Path> added = new ArrayList<>(Host.MINIMAL.jars(folder, With.BUNDLE));
         added.removeAll(Host.MINIMAL.jars(folder, With.STARTER));
 
-        assertThat(added).map(StarterIT::artifact).contains("postgresql", "sqlite-jdbc");
+        assertThat(added).map(StarterIT::artifact).contains("postgresql", "sqlite-jdbc", "flyway-database-postgresql");
     }
 
     @Test

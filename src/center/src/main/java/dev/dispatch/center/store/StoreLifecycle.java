@@ -1,5 +1,6 @@
 package dev.dispatch.center.store;
 
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.LifecyclePhase;
 import dev.dispatch.engine.registry.Rosters;
@@ -28,12 +29,14 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
     private static final Logger log = LoggerFactory.getLogger(StoreLifecycle.class);
 
     private final Rosters rosters;
+    private final Instances instances;
     private final StoreLoop loop;
     private final DispatchProperties.Store settings;
     private volatile boolean running;
 
     StoreLifecycle(
             Rosters rosters,
+            Instances instances,
             HeroTable table,
             StoreStatus status,
             DispatchProperties properties,
@@ -41,6 +44,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
             InstantSource clusterClock,
             ApplicationEventPublisher events) {
         this.rosters = rosters;
+        this.instances = instances;
         this.loop = new StoreLoop(table, status, failures.of("store"), clusterClock, System::nanoTime);
         this.settings = properties.store();
         table.onRefusal = reason -> {
@@ -74,7 +78,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
     public void stop() {
         if (running) {
             running = false;
-            loop.stop();
+            loop.stop(() -> !instances.heirs(instances.self().id()).isEmpty());
         }
     }
 

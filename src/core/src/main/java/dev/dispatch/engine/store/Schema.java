@@ -60,10 +60,7 @@ public record Schema(String folder, String history, List<String> scripts) {
      * @param present tells the version of the tables, when no other instance can change it
      */
     public void upgrade(Database database, ToIntFunction<JdbcTemplate> present) {
-        database.query(jdbc -> {
-            database.dialect.prepare(jdbc, database.place);
-            return jdbc;
-        });
+        prepare(database);
         database.write(jdbc -> {
             database.dialect.lockSchema(jdbc);
             jdbc.execute(CREATE_HISTORY.formatted(history, database.dialect.timestamp));
@@ -89,6 +86,14 @@ public record Schema(String folder, String history, List<String> scripts) {
                 }
             }
             return recorded;
+        });
+        prepare(database); // SQLite may have been locked the first time
+    }
+
+    private static void prepare(Database database) {
+        database.query(jdbc -> {
+            database.dialect.prepare(jdbc, database.place);
+            return jdbc;
         });
     }
 

@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.util.ErrorHandler;
 
 /**
@@ -47,6 +49,7 @@ public final class StoreLoop {
     private boolean isOpen;
     private boolean isSuspect = true;
     private boolean hasLostRows;
+    private boolean isRestoringRows;
     private long checkedAt;
     private volatile long pauseMillis = PAUSE_MILLIS;
     private volatile boolean isStopping;
@@ -119,8 +122,12 @@ public final class StoreLoop {
         }
     }
 
-    /** Saves the rest, and ends the thread. */
-    public void stop() {
+    /**
+     * Saves the rest, and ends the thread.
+     *
+     * @param othersStay whether another instance is known to keep what is not saved in time
+     */
+    public void stop(BooleanSupplier othersStay) {
         isStopping = true;
         LockSupport.unpark(thread);
         try {
@@ -129,11 +136,16 @@ public final class StoreLoop {
             Thread.currentThread().interrupt();
         }
         if (thread.isAlive()) {
-            log.error(
-                    Terms.of(
-                            "Could not save the last changes ({}) within {} s; they are lost unless another instance stays"),
-                    status.unsaved(),
-                    FLUSH_TIMEOUT.toSeconds());
+            boolean isKept = othersStay.getAsBoolean();
+            log.atLevel(isKept ? Level.WARN : Level.ERROR)
+                    .log(
+                            "Could not save the last changes ({}) within {} s; {}",
+                            status.unsaved(),
+                            FLUSH_TIMEOUT.toSeconds(),
+                            Terms.of(
+                                    isKept
+                                            ? "the remaining instances save them"
+                                            : "they are lost unless another instance stays"));
             abort();
         }
     }
@@ -185,7 +197,7 @@ public final class StoreLoop {
         if (!isLast) {
             return backoffMillis;
         }
-        boolean losesNothing = table.replaysTurns() && status.unsaved() == 0 && !hasLostRows && rosters.stale.isEmpty();
+        boolean losesNothing = table.replaysTurns() && status.unsaved() == 0 && !hasLostRows && !isRestoringRows;
         return losesNothing ? DONE : MIN_BACKOFF_MILLIS;
     }
 
@@ -205,7 +217,9 @@ public final class StoreLoop {
         }
         loadedAsOf = start;
         rosters.retryRejected(isLast);
-        return rosters.saveNext(unsaved, this::isCheckDue);
+        boolean hasMore = rosters.saveNext(unsaved, this::isCheckDue);
+        isRestoringRows &= !rosters.stale.isEmpty();
+        return hasMore;
     }
 
     private boolean isCheckDue() {
@@ -232,6 +246,7 @@ public final class StoreLoop {
         }
         if (hasLostRows) {
             rosters.stale.addAll(loaded);
+            isRestoringRows = true;
             hasLostRows = false;
         }
         checkedAt = start;

@@ -113,7 +113,7 @@ public final class WorkerStore {
 
     /** Saves the rest, and disconnects. Turns must have ended. */
     public void stop() {
-        loop.stop();
+        loop.stop(() -> false); // others may be stopping, too
         if (table.dataSource instanceof Connections own) {
             own.close();
         }

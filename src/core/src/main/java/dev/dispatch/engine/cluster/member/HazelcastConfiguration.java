@@ -76,9 +76,9 @@ class HazelcastConfiguration {
                 return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(), context);
             } catch (IllegalStateException e) {
                 if (context.isIncompatible()) {
-                    throw new StartRefusedException(
-                            "Cluster %s runs a version of Dispatch that this one cannot join; stop all its instances first (on Kubernetes, use Recreate once)"
-                                    .formatted(config.getClusterName()));
+                    throw new StartRefusedException(Terms.of(
+                                    "Cluster %s runs a version of Dispatch that this one cannot join; stop all its instances first (on Kubernetes, use Recreate once), or set another dispatch.cluster.name")
+                            .formatted(config.getClusterName()));
                 }
                 if (!context.isRefused()) {
                     throw e;

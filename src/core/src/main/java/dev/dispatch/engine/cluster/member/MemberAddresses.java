@@ -9,6 +9,7 @@ import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.security.Security;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -24,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /** Where to search for other members. Names are resolved anew before each search. Thread-safe. */
 public class MemberAddresses extends TcpIpConfig {
-    /** How long a start waits for names that cannot be resolved. */
-    static final Duration PATIENCE = Duration.ofSeconds(15);
+    /** How long a start waits for names that cannot be resolved. A JVM remembers a failed lookup for 10 s, unless it is told otherwise. */
+    static final Duration PATIENCE =
+            Duration.ofSeconds("1".equals(Security.getProperty("networkaddress.cache.negative.ttl")) ? 15 : 25);
 
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
 
