@@ -13,7 +13,7 @@
 
     <artifactId>dispatch</artifactId>
     <name>Dispatch with drivers</name>
-    <description>The starter and the JDBC drivers that came with the first release. New applications use dispatch-spring-boot-starter</description>
+    <description>The starter and the libraries and JDBC drivers that came with the first release. New applications use dispatch-spring-boot-starter</description>
 
     <!-- No pool and no Flyway: Spring Boot would configure them for the application -->
     <dependencies>
@@ -21,6 +21,14 @@
             <groupId>dev.dispatch</groupId>
             <artifactId>dispatch-spring-boot-starter</artifactId>
             <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-jdbc</artifactId>
         </dependency>
         <dependency>
             <groupId>org.postgresql</groupId>

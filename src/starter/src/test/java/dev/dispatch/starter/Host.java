@@ -23,8 +23,9 @@ enum Host {
     CACHE_PROVIDER(
             SpringBootVersion.getVersion(), boot("cache"), boot("actuator"), "com.github.ben-manes.caffeine:jcache"),
     OWN_HAZELCAST("4.1.0", "com.hazelcast:hazelcast"),
-    /** Has the two libraries that the starter brings: Spring Boot's classic starter adds beans for them. */
-    CLASSIC(
+    CLASSIC(SpringBootVersion.getVersion(), boot("classic")),
+    /** Has the two libraries that the released coordinates bring: the classic starter adds beans for them. */
+    CLASSIC_WITH_LIBRARIES(
             SpringBootVersion.getVersion(),
             boot("classic"),
             "io.micrometer:micrometer-core",

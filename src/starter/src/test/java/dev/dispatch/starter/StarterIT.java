@@ -34,9 +34,7 @@ class StarterIT {
 
     /** What Dispatch and the workers of the host may add to its inventory. */
     private static final String OWN = "bean (counter\\w*|scopedTarget.counter): .*|bean .*: \\w+ dev\\.dispatch\\..*"
-            + "|bean dispatchWorkersRoutes: .*|(logger|clock) dev\\.dispatch\\..*"
-            // Matches because of Micrometer, and stays empty without a registry
-            + "|bean .*TomcatMetricsAutoConfiguration";
+            + "|bean dispatchWorkersRoutes: .*|(logger|clock) dev\\.dispatch\\..*";
 
     @TempDir
     static Path folder;
@@ -61,7 +59,8 @@ class StarterIT {
         "CACHE_API,      STARTER, cache pets: com.github.benmanes.caffeine.cache.",
         "CACHE_PROVIDER, BUNDLE,  cache pets: com.github.benmanes.caffeine.jcache.",
         "OWN_HAZELCAST,  STARTER, MBean com.hazelcast: HazelcastInstance",
-        "CLASSIC,        BUNDLE,  route {GET [/dispatch]}"
+        "CLASSIC,        STARTER, route {GET [/dispatch]}",
+        "CLASSIC_WITH_LIBRARIES, BUNDLE, route {GET [/dispatch]}"
     })
     void applicationStaysAsItIs(Host host, With with, String fact) throws IOException {
         Program before = start(host, With.NOTHING);
@@ -80,15 +79,20 @@ class StarterIT {
     }
 
     @Test
-    void starterAddsAtMost25MegabytesAndNoDriverOrPool() throws IOException {
+    void starterAddsOneJarOfAtMost25Megabytes() throws IOException {
         List<Path> added = new ArrayList<>(Host.MINIMAL.jars(folder, With.STARTER));
         added.removeAll(Host.MINIMAL.jars(folder, With.NOTHING));
 
         assertThat(added.stream().mapToLong(jar -> jar.toFile().length()).sum()).isLessThan(25_000_000);
-        assertThat(added)
-                .map(StarterIT::artifact)
-                .containsExactlyInAnyOrder(
-                        "dispatch-spring-boot-starter", "micrometer-core", "HdrHistogram", "spring-jdbc", "spring-tx");
+        assertThat(added).map(StarterIT::artifact).containsExactly("dispatch-spring-boot-starter");
+    }
+
+    @Test
+    void storeWithoutItsLibraryIsRefusedInOneLine() throws Exception {
+        assertThat(start(classPath(Host.MINIMAL, With.STARTER), "-Ddispatch.store.type=sqlite")
+                        .awaitExit(1))
+                .contains("add the dependency org.springframework:spring-jdbc")
+                .doesNotContain("\tat ");
     }
 
     @Test

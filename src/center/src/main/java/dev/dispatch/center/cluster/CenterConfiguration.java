@@ -8,11 +8,14 @@ import dev.dispatch.center.settings.HttpAddress;
 import dev.dispatch.engine.cluster.City;
 import dev.dispatch.engine.cluster.CityClaims;
 import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.cluster.MicrometerMeters;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.ListenAddress;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.time.InstantSource;
 import java.util.List;
@@ -49,6 +52,11 @@ class CenterConfiguration {
                             recordType("dispatch.takeover", Takeover.class),
                             recordType("dispatch.center-status", Center.class)));
         };
+    }
+
+    @Bean
+    Meters meters(MeterRegistry registry) {
+        return new MicrometerMeters(registry);
     }
 
     @Bean

@@ -2,13 +2,13 @@ package dev.dispatch.center.store;
 
 import com.hazelcast.config.MapConfig;
 import dev.dispatch.center.replay.Kind;
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StoreLocation;
 import dev.dispatch.engine.store.Connections;
 import dev.dispatch.engine.store.Dialect;
 import dev.dispatch.engine.store.StoreStatus;
-import io.micrometer.core.instrument.MeterRegistry;
 import javax.sql.DataSource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -33,8 +33,8 @@ class HeroStoreConfiguration {
     }
 
     @Bean
-    StoreStatus storeStatus(MeterRegistry registry) {
-        return new StoreStatus(registry);
+    StoreStatus storeStatus(Meters meters) {
+        return new StoreStatus(meters);
     }
 
     @Bean

@@ -8,6 +8,7 @@ import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.Dialect;
@@ -16,7 +17,6 @@ import dev.dispatch.engine.store.Row;
 import dev.dispatch.engine.store.StoreLoop;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.testing.TestSettings;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public final class SimulatedStore {
 
     /** What one center does with its store: the product's classes. */
     public final class Center {
-        private final StoreStatus status = new StoreStatus(new SimpleMeterRegistry());
+        private final StoreStatus status = new StoreStatus(Meters.NONE);
         private final StoreLoop loop;
 
         /** Stands still: only {@link #beat} makes a heartbeat due. */

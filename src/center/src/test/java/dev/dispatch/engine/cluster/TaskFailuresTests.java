@@ -24,7 +24,8 @@ class TaskFailuresTests extends SharedClusterTest {
     @Test
     void queryThatFailsIsCountedAndRunsAgain() {
         MeterRegistry meters = new SimpleMeterRegistry();
-        BackgroundQuery<String> query = new BackgroundQuery<>("query", Duration.ZERO, new TaskFailures(meters));
+        BackgroundQuery<String> query =
+                new BackgroundQuery<>("query", Duration.ZERO, new TaskFailures(new MicrometerMeters(meters)));
 
         assertThatThrownBy(() -> query.run(
                                 () -> {

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.cluster.MicrometerMeters;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -9,8 +11,6 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +44,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -64,10 +65,7 @@ class WorkersAutoConfiguration {
     }
 
     @Bean
-    WorkerEngine workerEngine(
-            ConfigurableApplicationContext application,
-            ObjectProvider<LoggingSystem> logging,
-            ObjectProvider<MeterRegistry> meters) {
+    WorkerEngine workerEngine(ConfigurableApplicationContext application, ObjectProvider<LoggingSystem> logging) {
         LoggingSystem loggers =
                 logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader()));
         silenceHazelcast(loggers);
@@ -78,7 +76,9 @@ class WorkersAutoConfiguration {
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.setEnvironment(environment);
         context.registerBean(LoggingSystem.class, () -> loggers);
-        context.registerBean(MeterRegistry.class, () -> meters.getIfAvailable(SimpleMeterRegistry::new));
+        boolean hasMicrometer = ClassUtils.isPresent(
+                "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
+        context.registerBean(Meters.class, () -> hasMicrometer ? MicrometerMeters.of(application) : Meters.NONE);
         context.registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
         return new WorkerEngine(context, store == StoreType.APPLICATION ? application : null);
     }

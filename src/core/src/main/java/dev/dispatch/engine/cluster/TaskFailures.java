@@ -4,8 +4,6 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.OperationTimeoutException;
 import com.hazelcast.spi.exception.RetryableException;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -19,17 +17,15 @@ import org.springframework.util.ErrorHandler;
  * <p>If a member leaves or does not answer, the failure is expected and logged at debug level.
  */
 @Component
-public record TaskFailures(MeterRegistry registry) {
+public record TaskFailures(Meters meters) {
     private static final Logger log = LoggerFactory.getLogger(TaskFailures.class);
 
     /** The handler of a task; also exports the counter, before the first failure. */
     public ErrorHandler of(String task) {
-        Counter failures = Counter.builder("dispatch.task.failures")
-                .description("Failed runs of a background task; the task goes on")
-                .tag("task", task)
-                .register(registry);
+        Runnable count = meters.counter(
+                "dispatch.task.failures", "Failed runs of a background task; the task goes on", "task", task);
         return failure -> {
-            failures.increment();
+            count.run();
             try {
                 if (isExpected(failure)) {
                     log.debug("Background task {} got no answer; it goes on", task, failure);

@@ -1,10 +1,8 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.settings.Terms;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,7 +20,7 @@ public final class StoreStatus {
     /** The end of a roster's changes at some time. */
     private record Mark(long end, long at) {}
 
-    private final Counter errors;
+    private final Runnable errors;
     private Map<Object, Mark> marks = new HashMap<>();
     private volatile long unsaved;
     private volatile int rejected;
@@ -31,23 +29,23 @@ public final class StoreStatus {
     private volatile @Nullable String failure;
     private volatile long failingSince;
 
-    public StoreStatus(MeterRegistry registry) {
-        errors = Counter.builder("dispatch.store.errors")
-                .description("Failed attempts to use the store")
-                .register(registry);
-        Gauge.builder("dispatch.store.unsaved", this, StoreStatus::unsaved)
-                .description(Terms.of("Changes of workers at this instance that are not in the store yet"))
-                .register(registry);
-        Gauge.builder(
-                        "dispatch.store.oldest.unsaved",
-                        this,
-                        status -> status.oldestUnsaved().toNanos() / 1e9)
-                .description("Age of the oldest change that is not in the store yet")
-                .baseUnit("seconds")
-                .register(registry);
-        Gauge.builder("dispatch.store.safe", () -> isSafe() ? 1 : 0)
-                .description("0 if the store rejects rows, or has failed or been behind for more than 30 s; else 1")
-                .register(registry);
+    public StoreStatus(Meters meters) {
+        errors = meters.counter("dispatch.store.errors", "Failed attempts to use the store");
+        meters.gauge(
+                "dispatch.store.unsaved",
+                Terms.of("Changes of workers at this instance that are not in the store yet"),
+                null,
+                this::unsaved);
+        meters.gauge(
+                "dispatch.store.oldest.unsaved",
+                "Age of the oldest change that is not in the store yet",
+                "seconds",
+                () -> oldestUnsaved().toNanos() / 1e9);
+        meters.gauge(
+                "dispatch.store.safe",
+                "0 if the store rejects rows, or has failed or been behind for more than 30 s; else 1",
+                null,
+                () -> isSafe() ? 1 : 0);
     }
 
     /**
@@ -121,7 +119,7 @@ public final class StoreStatus {
     }
 
     void failed(String reason) {
-        errors.increment();
+        errors.run();
         if (failure == null) {
             failingSince = System.nanoTime();
         }

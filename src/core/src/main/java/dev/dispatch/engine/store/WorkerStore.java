@@ -14,6 +14,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
 
 /**
@@ -38,6 +39,13 @@ public final class WorkerStore {
      */
     public static Optional<WorkerStore> open(
             DispatchProperties properties, @Nullable BeanFactory application, TaskFailures failures) {
+        if (application == null && StoreLocation.of(properties).isEmpty()) {
+            return Optional.empty();
+        }
+        if (!ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", WorkerStore.class.getClassLoader())) {
+            throw new StartRefusedException(
+                    "A store needs the JDBC classes of Spring; add the dependency org.springframework:spring-jdbc");
+        }
         String cluster = properties.cluster().name();
         Optional<WorkerTable> table;
         if (application != null) {
@@ -55,7 +63,7 @@ public final class WorkerStore {
                             cluster));
         }
         return table.map(
-                each -> new WorkerStore(each, new StoreStatus(failures.registry()), failures.of("store")).opened());
+                each -> new WorkerStore(each, new StoreStatus(failures.meters()), failures.of("store")).opened());
     }
 
     WorkerStore opened() {

@@ -1,15 +1,11 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.worker.Workers;
-import io.micrometer.core.instrument.Clock;
-import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Timer;
-import io.micrometer.core.instrument.distribution.TimeWindowMax;
-import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,22 +15,25 @@ import org.slf4j.LoggerFactory;
 final class KindMetrics {
     private static final long LATE_MILLIS = 5_000;
     private static final long WARN_MILLIS = 60_000;
+    private static final long WINDOW_MILLIS = 40_000;
 
     /** In a minute. If a service is down, thousands may fail. */
     private static final int LOGGED_FAILURES = 10;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private final MeterRegistry registry;
+    private final Meters meters;
     private final String kind;
     private final WorkerSettings settings;
-    private final Timer completed;
-    private final Timer failed;
-    private final Counter timeouts;
+    private final LongConsumer completed;
+    private final LongConsumer failed;
+    private final Runnable timeouts;
 
-    /** Of the last two minutes, in three windows that rotate. */
-    private final TimeWindowMax lateMillis =
-            new TimeWindowMax(Clock.SYSTEM, Duration.ofSeconds(40).toMillis(), 3);
+    /** The greatest lateness in each of the last three windows, the present one first. */
+    private final long[] windows = new long[3];
+
+    private long windowSince;
+    private volatile long lateMillis;
 
     private volatile int running;
     private long latestMillis;
@@ -43,16 +42,17 @@ final class KindMetrics {
     private int failures;
 
     /** {@code workers} counts those that live here. */
-    KindMetrics(MeterRegistry registry, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
-        this.registry = registry;
+    KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
+        this.meters = meters;
         this.kind = kind.name();
         this.settings = kind.settings();
         this.completed = turns("completed");
         this.failed = turns("failed");
-        this.timeouts = Counter.builder("dispatch.workers.timeouts")
-                .description("Attempts that have ended here after their timeout, with any outcome")
-                .tag("kind", this.kind)
-                .register(registry);
+        this.timeouts = meters.counter(
+                "dispatch.workers.timeouts",
+                "Attempts that have ended here after their timeout, with any outcome",
+                "kind",
+                this.kind);
         gauge("alive", "Workers that live here", () -> workers.get().workers());
         gauge(
                 "failing",
@@ -60,34 +60,31 @@ final class KindMetrics {
                 () -> workers.get().failing());
         gauge("paused", "Workers here that are paused", () -> workers.get().paused());
         gauge("running", "Turns that run here", () -> running);
-        gauge(
-                "lateness.max.seconds",
-                "Greatest lateness of a turn in the last two minutes",
-                () -> lateMillis.poll() / 1e3);
+        gauge("lateness.max.seconds", "Greatest lateness of a turn in the last two minutes", () -> lateMillis / 1e3);
     }
 
     private void gauge(String name, String description, Supplier<Number> value) {
-        Gauge.builder("dispatch.workers." + name, value)
-                .description(description)
-                .tag("kind", kind)
-                .register(registry);
+        meters.gauge("dispatch.workers." + name, description, null, value, "kind", kind);
     }
 
-    private Timer turns(String outcome) {
-        return Timer.builder("dispatch.workers.turns")
-                .description("Attempts of turns that have ended here, with their duration")
-                .tags("kind", kind, "outcome", outcome)
-                .register(registry);
+    private LongConsumer turns(String outcome) {
+        return meters.timer(
+                "dispatch.workers.turns",
+                "Attempts of turns that have ended here, with their duration",
+                "kind",
+                kind,
+                "outcome",
+                outcome);
     }
 
     void count(RunningTurn<?> turn, long now) {
         WorkerRoster.Result result = turn.result();
-        (result.isFailure() ? failed : completed).record(turn.nanos(), TimeUnit.NANOSECONDS);
+        (result.isFailure() ? failed : completed).accept(turn.nanos());
         latestMillis = Math.max(latestMillis, turn.lateness(now));
         boolean isTimedOut =
                 TimeUnit.NANOSECONDS.toMillis(turn.nanos()) > settings.timeout().toMillis();
         if (isTimedOut) {
-            timeouts.increment();
+            timeouts.run();
         }
         if (result.isFailure()) {
             logTrouble(turn.name(), "failed: " + result.failure(), now);
@@ -123,7 +120,13 @@ final class KindMetrics {
         running = busyThreads;
         long late = Math.max(latestMillis, waitMillis);
         latestMillis = 0;
-        lateMillis.record((double) late);
+        if (Math.abs(now - windowSince) >= WINDOW_MILLIS) {
+            windowSince = now;
+            System.arraycopy(windows, 0, windows, 1, windows.length - 1);
+            windows[0] = 0;
+        }
+        windows[0] = Math.max(windows[0], late);
+        lateMillis = Arrays.stream(windows).max().orElse(0);
         if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && obstacle != null) {
             warnedAt = now;
             log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, obstacle);

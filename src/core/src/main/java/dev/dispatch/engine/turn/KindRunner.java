@@ -120,7 +120,7 @@ public final class KindRunner<S> {
                 isSuspended,
                 clock,
                 threads(kind),
-                new KindMetrics(failures.registry(), kind, () -> countOwn(client.rosters())),
+                new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters())),
                 failures.of("workers-" + kind.name()));
         started = new Started(client, new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS), loop);
         rosters.open(client, heap, isSuspended);

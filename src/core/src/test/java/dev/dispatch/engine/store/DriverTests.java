@@ -2,12 +2,12 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -56,7 +56,7 @@ class DriverTests {
                     "dispatch.store.username=" + PostgresqlServer.USER,
                     "dispatch.store.password=" + PostgresqlServer.PASSWORD);
             try {
-                WorkerStore.open(settings, isOwn ? beans : null, new TaskFailures(new SimpleMeterRegistry()))
+                WorkerStore.open(settings, isOwn ? beans : null, new TaskFailures(Meters.NONE))
                         .orElseThrow()
                         .stop();
                 return "opened";

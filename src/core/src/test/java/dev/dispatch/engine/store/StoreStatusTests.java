@@ -2,8 +2,8 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class StoreStatusTests {
 
-    private final StoreStatus status = new StoreStatus(new SimpleMeterRegistry());
+    private final StoreStatus status = new StoreStatus(Meters.NONE);
 
     private boolean isSafeAfter(Duration time) {
         return status.isSafe(System.nanoTime() + time.toNanos());

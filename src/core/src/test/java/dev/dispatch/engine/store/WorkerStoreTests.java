@@ -11,13 +11,13 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,7 +55,7 @@ class WorkerStoreTests {
     private static final long LONG_AGO = 1_000;
 
     private final Map<RosterId, Roster> cluster = new ConcurrentHashMap<>();
-    private final StoreStatus status = new StoreStatus(new SimpleMeterRegistry());
+    private final StoreStatus status = new StoreStatus(Meters.NONE);
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
     /** Each is one statement, or one transaction. */

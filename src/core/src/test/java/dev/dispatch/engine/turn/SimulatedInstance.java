@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
@@ -15,7 +16,6 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import dev.dispatch.testing.TestSettings;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,7 +74,7 @@ final class SimulatedInstance {
                     thread.run();
                     stepIn(0);
                 }),
-                new KindMetrics(new CompositeMeterRegistry(), kind, () -> WorkerRoster.Count.NONE),
+                new KindMetrics(Meters.NONE, kind, () -> WorkerRoster.Count.NONE),
                 failure -> {
                     if (!(failure instanceof TimeoutException)) {
                         time.fail(failure);

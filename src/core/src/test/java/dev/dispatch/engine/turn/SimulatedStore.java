@@ -4,6 +4,7 @@ import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MarkSaved;
@@ -18,7 +19,6 @@ import dev.dispatch.engine.store.StoreException;
 import dev.dispatch.engine.store.StoreLoop;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -67,7 +67,7 @@ final class SimulatedStore implements AutoCloseable {
 
     /** Loads and saves the rosters of an instance until it stops. */
     void start(SimulatedInstance instance) {
-        StoreStatus status = new StoreStatus(new CompositeMeterRegistry());
+        StoreStatus status = new StoreStatus(Meters.NONE);
         ErrorHandler failures = failure -> {
             if (!(failure.getCause() instanceof TimeoutException)) {
                 time.fail(failure);
