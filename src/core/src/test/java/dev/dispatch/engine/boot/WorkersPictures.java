@@ -29,7 +29,7 @@ class WorkersPictures {
             List<String> names = List.of("Camera", "Cash register", "Router", "Thermostat");
             names.forEach(name -> devices.enlist(name, new Device("10.0.0." + (11 + names.indexOf(name)), 411)));
             devices.enlist("Printer", new Device("10.9.0.7", 398));
-            browser.resize(1200, 670);
+            browser.resize(1200, 612);
             DeviceApplication.logIn(browser, "/workers/devices");
             devices.pause("Camera");
             browser.awaitText("tbody", "No route");
