@@ -36,7 +36,10 @@ record Program(Process process, Path log) implements AutoCloseable {
     }
 
     void awaitOutput(String text) throws IOException {
-        await().atMost(Duration.ofMinutes(2)).until(() -> !process.isAlive() || output().contains(text));
+        await().atMost(Duration.ofMinutes(2))
+                .untilAsserted(() -> assertThat(!process.isAlive() || output().contains(text))
+                        .as("%s in %s", text, output())
+                        .isTrue());
         assertThat(output()).contains(text);
     }
 

@@ -105,10 +105,12 @@ class StarterIT {
 
     @Test
     void allVersionsOfSpringBoot4ShareOneCluster() throws IOException {
-        Program oldest = start(Host.CACHE_API, With.STARTER);
-        oldest.awaitOutput(HostApplication.READY);
-        List<Program> instances =
-                List.of(oldest, start(Host.OWN_HAZELCAST, With.STARTER), start(Host.MINIMAL, With.STARTER));
+        List<Program> instances = new ArrayList<>();
+        for (Host host : List.of(Host.CACHE_API, Host.OWN_HAZELCAST, Host.MINIMAL)) {
+            Program instance = start(host, With.STARTER);
+            instance.awaitOutput(HostApplication.READY);
+            instances.add(instance);
+        }
 
         for (Program instance : instances) {
             for (String version : List.of("4.0.0", "4.1.0", SpringBootVersion.getVersion())) {
