@@ -14,6 +14,7 @@ import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -66,7 +67,7 @@ final class WorkerEngine
     private final AnnotationConfigApplicationContext context;
     private final InstantSource clock = InstantSource.system();
     private final @Nullable BeanFactory database;
-    private Optional<WorkerStore> store = Optional.empty();
+    private volatile Optional<WorkerStore> store = Optional.empty();
     private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
     private boolean awaitsReadiness;
     private boolean takesTurns;
@@ -111,6 +112,11 @@ final class WorkerEngine
 
     Instances instances() {
         return context.getBean(Instances.class);
+    }
+
+    /** Empty without a store, and before the start. */
+    Optional<StoreStatus> storeStatus() {
+        return store.map(WorkerStore::status);
     }
 
     AloneCheck alone() {

@@ -114,6 +114,10 @@ public final class WorkerStore {
         loop.start();
     }
 
+    public StoreStatus status() {
+        return status;
+    }
+
     /** See {@link StoreLoop#awaitLoaded}. */
     public void awaitLoaded() {
         loop.awaitLoaded();

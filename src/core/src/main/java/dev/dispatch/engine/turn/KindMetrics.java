@@ -3,6 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.worker.Workers;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -75,6 +76,11 @@ final class KindMetrics {
                 kind,
                 "outcome",
                 outcome);
+    }
+
+    /** The greatest lateness of a turn in the last two minutes. Any thread may ask. */
+    Duration lateness() {
+        return Duration.ofMillis(lateMillis);
     }
 
     void count(RunningTurn<?> turn, long now) {

@@ -46,7 +46,7 @@ public final class KindRunner<S> {
     private static final int IDLE_SECONDS = 30;
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
 
-    private record Started(RosterClient client, WorkerPager pager, TurnLoop<?> loop) {}
+    private record Started(RosterClient client, WorkerPager pager, TurnLoop<?> loop, KindMetrics metrics) {}
 
     private final WorkerKind<S> kind;
     private final InstantSource clock;
@@ -114,15 +114,10 @@ public final class KindRunner<S> {
         BooleanSupplier isSuspended = new FreezeDetector(
                         client.properties().cluster().failureDetection())
                 .watch(member, client.rosters()::askOthers);
+        KindMetrics metrics = new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters()));
         TurnLoop<S> loop = new TurnLoop<>(
-                kind,
-                client,
-                isSuspended,
-                clock,
-                threads(kind),
-                new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters())),
-                failures.of("workers-" + kind.name()));
-        started = new Started(client, new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS), loop);
+                kind, client, isSuspended, clock, threads(kind), metrics, failures.of("workers-" + kind.name()));
+        started = new Started(client, new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS), loop, metrics);
         rosters.open(client, heap, isSuspended);
         loop.start();
     }
@@ -167,6 +162,13 @@ public final class KindRunner<S> {
         ScheduleReview<S> review = new ScheduleReview<>(kind, rosters, clock);
         var unused = background.scheduleWithFixedDelay(
                 () -> review.run(client.keys(), client.instances().process(), processes.get()), REVIEW_INTERVAL);
+    }
+
+    /** See {@link KindMetrics#lateness}; zero before the start. */
+    public Duration lateness() {
+        return Optional.ofNullable(started)
+                .map(each -> each.metrics().lateness())
+                .orElse(Duration.ZERO);
     }
 
     /** Takes no more turns. Results are still delivered. */

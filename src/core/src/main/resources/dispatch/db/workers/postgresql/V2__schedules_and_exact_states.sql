@@ -14,3 +14,17 @@ CREATE TABLE IF NOT EXISTS dispatch_cluster (
     id INTEGER PRIMARY KEY CHECK (id = 1),
     name TEXT NOT NULL
 );
+
+-- Changes that transactions of the application have committed. A row is deleted when dispatch_workers has its effect
+CREATE TABLE IF NOT EXISTS dispatch_outbox (
+    id BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+    kind TEXT COLLATE "C" NOT NULL,
+    roster INTEGER NOT NULL,
+    name TEXT COLLATE "C" NOT NULL,
+    operation TEXT NOT NULL, -- ENLIST, PUT, RUN or TERMINATE
+    created_at BIGINT NOT NULL,
+    state TEXT, -- JSON
+    next_turn_at BIGINT NOT NULL, -- of a new worker
+    schedule BIGINT NOT NULL,
+    trace TEXT
+);

@@ -14,3 +14,17 @@ CREATE TABLE IF NOT EXISTS dispatch_cluster (
     id INTEGER NOT NULL PRIMARY KEY CHECK (id = 1),
     name TEXT NOT NULL
 ) STRICT;
+
+-- Changes that transactions of the application have committed. A row is deleted when dispatch_workers has its effect
+CREATE TABLE IF NOT EXISTS dispatch_outbox (
+    id INTEGER PRIMARY KEY AUTOINCREMENT,
+    kind TEXT NOT NULL,
+    roster INTEGER NOT NULL,
+    name TEXT NOT NULL,
+    operation TEXT NOT NULL, -- ENLIST, PUT, RUN or TERMINATE
+    created_at INTEGER NOT NULL,
+    state TEXT, -- JSON
+    next_turn_at INTEGER NOT NULL, -- of a new worker
+    schedule INTEGER NOT NULL,
+    trace TEXT
+) STRICT;
