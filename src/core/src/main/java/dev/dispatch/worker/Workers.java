@@ -1,5 +1,6 @@
 package dev.dispatch.worker;
 
+import dev.dispatch.engine.turn.AfterCommit;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -32,6 +33,11 @@ public interface Workers<S> {
         if (!enlist(name, state)) {
             update(name, before -> state);
         }
+    }
+
+    /** Changes that follow the present transaction of Spring. All other methods take effect at once, also if it rolls back. */
+    default OnCommit<S> onCommit() {
+        return new AfterCommit<>(this);
     }
 
     /**

@@ -13,7 +13,9 @@ import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.WakeStore;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.KindRunner;
@@ -205,7 +207,12 @@ final class WorkerEngine
         boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED
                 || kinds.values().stream()
                         .anyMatch(runner -> runner.kind().settings().awaitStore());
-        store.ifPresent(opened -> opened.start(rosters, isAwaited));
+        Map<String, OutboxRelay.Kind> relayed = new HashMap<>();
+        kinds.forEach((kind, runner) -> relayed.put(kind, runner.relayed()));
+        store.ifPresent(opened -> {
+            WakeStore.listen(context.getBean(HazelcastInstance.class), opened.relay(relayed));
+            opened.start(rosters, isAwaited);
+        });
         Cluster cluster = context.getBean(HazelcastInstance.class).getCluster();
         // Only this instance can hold the workers of a kind that the others lack
         if (cluster.getMembers().stream()

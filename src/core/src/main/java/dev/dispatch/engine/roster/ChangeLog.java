@@ -92,7 +92,7 @@ final class ChangeLog {
         return end;
     }
 
-    private long start() {
+    long start() {
         return end - changes.size();
     }
 

@@ -56,10 +56,27 @@ public abstract class Roster {
      * @param incomplete there were too many to list, or the roster was merged: all workers of the roster must be saved
      * @param overflowed there were too many to list, so the ends of workers may be missing, too
      * @param workers the changed workers, in order of their changes
+     * @param receipts the rows of the outbox whose effects these workers have
      */
     public record UnsavedChanges(
-            long from, long upTo, long end, boolean incomplete, boolean overflowed, List<WorkerSnapshot> workers) {
+            long from,
+            long upTo,
+            long end,
+            boolean incomplete,
+            boolean overflowed,
+            List<WorkerSnapshot> workers,
+            List<Receipt> receipts) {
         static final UnsavedChanges NONE = new UnsavedChanges(0, 0, 0, false, false, List.of());
+
+        public UnsavedChanges(
+                long from, long upTo, long end, boolean incomplete, boolean overflowed, List<WorkerSnapshot> workers) {
+            this(from, upTo, end, incomplete, overflowed, workers, List.of());
+        }
+
+        /** The same positions with other contents. */
+        public UnsavedChanges with(List<WorkerSnapshot> otherWorkers, List<Receipt> otherReceipts) {
+            return new UnsavedChanges(from, upTo, end, incomplete, overflowed, otherWorkers, otherReceipts);
+        }
 
         /** Number of unsaved changes. */
         public long waiting() {

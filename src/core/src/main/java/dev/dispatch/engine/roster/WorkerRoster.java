@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -46,6 +47,9 @@ public final class WorkerRoster extends Roster {
 
     /** The first token of the latest exchange, by process. An earlier one can arrive later, and must change nothing. */
     private final Map<UUID, Long> exchanges = new TreeMap<>();
+
+    /** The rows of the outbox that are applied and may not be deleted yet, each with the position after its effect. */
+    private final Map<Receipt, Long> receipts = new LinkedHashMap<>();
 
     /** As the latest {@link Request} said. */
     private boolean isOutnumbered;
@@ -226,6 +230,8 @@ public final class WorkerRoster extends Roster {
             Attempt[] attempts,
             UUID[] processes,
             long[] exchanges,
+            Receipt[] receipts,
+            long[] positions,
             boolean isOutnumbered,
             boolean isMerged) {}
 
@@ -258,6 +264,9 @@ public final class WorkerRoster extends Roster {
         for (int i = 0; i < extras.processes().length; i++) {
             restored.exchanges.put(extras.processes()[i], extras.exchanges()[i]);
         }
+        for (int i = 0; i < extras.receipts().length; i++) {
+            restored.receipts.put(extras.receipts()[i], extras.positions()[i]);
+        }
         return restored;
     }
 
@@ -268,6 +277,8 @@ public final class WorkerRoster extends Roster {
                 orphans.values().toArray(Attempt[]::new),
                 exchanges.keySet().toArray(UUID[]::new),
                 exchanges.values().stream().mapToLong(Long::longValue).toArray(),
+                receipts.keySet().toArray(Receipt[]::new),
+                receipts.values().stream().mapToLong(Long::longValue).toArray(),
                 isOutnumbered,
                 isMerged);
     }
@@ -290,6 +301,7 @@ public final class WorkerRoster extends Roster {
         WorkerRoster other = (WorkerRoster) side;
         isMerged = true;
         other.exchanges.forEach((process, token) -> exchanges.merge(process, token, Math::max));
+        other.receipts.forEach((receipt, position) -> receipts.merge(receipt, position, Math::max));
         other.orphans.forEach((name, attempt) ->
                 orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
     }
@@ -312,6 +324,49 @@ public final class WorkerRoster extends Roster {
             WorkerEntry first = new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now);
             return new WorkerSnapshot(name, first, at, 0, given.next().at(), 0, null);
         });
+    }
+
+    /**
+     * Applies a row of the outbox once, and returns whether it is applied, now or before.
+     *
+     * @param from {@link UnsavedChanges#from} before the row was read. After a later save, the row may be deleted, and its receipt forgotten
+     * @param change returns false if the row must wait
+     * @param isFollowed whether another row of this name comes next, for which the next turn waits
+     */
+    public boolean apply(Receipt row, long from, BooleanSupplier change, boolean isFollowed, long now) {
+        if (receipts.containsKey(row)) {
+            return true;
+        }
+        if (changes == null || changes.start() != from || !change.getAsBoolean()) {
+            return false;
+        }
+        changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
+        receipts.put(row, changes.end());
+        int slot = workers.find(row.name());
+        if (isFollowed && slot != NameIndex.ABSENT) {
+            workers.entries[slot] = workers.entries[slot].held(now + HOLD_MILLIS);
+        }
+        return true;
+    }
+
+    /** With receipts, lists all changes: a worker is saved in its present state, which has the effects of all its rows. */
+    @Override
+    public UnsavedChanges unsaved(int limit) {
+        if (limit == 0 || receipts.isEmpty()) {
+            return super.unsaved(limit);
+        }
+        UnsavedChanges all = super.unsaved(Integer.MAX_VALUE);
+        return all.with(all.workers(), List.copyOf(receipts.keySet()));
+    }
+
+    @Override
+    public boolean markSaved(UUID home, long position, boolean all) {
+        boolean advances = changes != null && position > changes.start();
+        boolean isRecorded = super.markSaved(home, position, all);
+        if (isRecorded && advances) {
+            receipts.values().removeIf(applied -> applied <= position);
+        }
+        return isRecorded;
     }
 
     /** Estimates the heap for one copy of a worker. */

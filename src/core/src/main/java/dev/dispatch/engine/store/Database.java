@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -129,6 +130,16 @@ public abstract class Database {
             int size,
             Upsert table,
             Function<Row, @Nullable Object[]> values) {
+        return save(workers, size, table, values, (jdbc, rows) -> {});
+    }
+
+    /** The same; {@code alongside} runs in each transaction, with its rows. */
+    final Map<Row, String> save(
+            Map<RosterId, List<WorkerSnapshot>> workers,
+            int size,
+            Upsert table,
+            Function<Row, @Nullable Object[]> values,
+            BiConsumer<JdbcTemplate, List<Row>> alongside) {
         List<Row> rows = new ArrayList<>();
         // In the order of the primary key, which is the fastest, and keeps two instances from a deadlock
         new TreeMap<>(workers).forEach((roster, states) -> {
@@ -141,6 +152,7 @@ public abstract class Database {
             List<@Nullable Object[]> columns = some.stream().map(values).toList();
             write(jdbc -> {
                 dialect.save(jdbc, table, columns);
+                alongside.accept(jdbc, some);
                 return columns;
             });
         };

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -53,6 +54,8 @@ public final class StoreLoop {
     private long checkedAt;
     private volatile long pauseMillis = PAUSE_MILLIS;
     private volatile boolean isStopping;
+    private volatile @Nullable OutboxRelay outbox;
+    private volatile boolean isWoken;
 
     /** The rosters that this instance owned at this {@code nanoTime} are loaded. */
     private volatile long loadedAsOf;
@@ -102,6 +105,17 @@ public final class StoreLoop {
         rosters.holdsRejected = isAwaited && !table.replaysTurns();
         rosters.kinds = kinds;
         LockSupport.unpark(thread);
+    }
+
+    /** Has the loop apply the rows of the outbox. */
+    public void relay(OutboxRelay relay) {
+        outbox = relay;
+    }
+
+    /** Has the loop look for rows of the outbox now. Any thread may call it. */
+    public void wake() {
+        isWoken = true;
+        LockSupport.unpark(status.failure() == null ? thread : null); // else after the backoff
     }
 
     /**
@@ -158,7 +172,8 @@ public final class StoreLoop {
     private void run() {
         long pause = 0;
         while (pause != DONE && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+            // A wait within the last step may have used up the permit of a wake-up call
+            LockSupport.parkNanos(isWoken && backoffMillis == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
             pause = Thread.currentThread().isInterrupted() ? DONE : step(isStopping);
         }
     }
@@ -171,8 +186,10 @@ public final class StoreLoop {
      */
     public long step(boolean isLast) {
         try {
+            isWoken &= !isLast;
             isSuspect |= isLast; // somebody may have deleted the file just before
-            boolean hasMore = loadAndSave(isLast);
+            long pause = loadAndSave(isLast);
+            boolean hasMore = pause == 0;
             if (isLast && !hasMore && !table.replaysTurns()) {
                 rosters.saveRest();
             }
@@ -182,7 +199,7 @@ public final class StoreLoop {
             if (hasMore) {
                 return 0;
             }
-            return isLast ? DONE : pauseMillis;
+            return isLast ? DONE : pause;
         } catch (StoreException e) {
             isOpen = false;
             backoffMillis = Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * backoffMillis));
@@ -201,8 +218,8 @@ public final class StoreLoop {
         return losesNothing ? DONE : MIN_BACKOFF_MILLIS;
     }
 
-    /** Returns whether there is more to save. */
-    private boolean loadAndSave(boolean isLast) {
+    /** Returns the pause until the next step; 0 if there is more to do. */
+    private long loadAndSave(boolean isLast) {
         long start = nanoTime.getAsLong();
         Set<RosterId> own = rosters.own();
         Map<RosterId, UnsavedChanges> unsaved = rosters.findUnsaved(own, 0);
@@ -219,7 +236,14 @@ public final class StoreLoop {
         rosters.retryRejected(isLast);
         boolean hasMore = rosters.saveNext(unsaved, this::isCheckDue);
         isRestoringRows &= !rosters.stale.isEmpty();
-        return hasMore;
+        long pause = hasMore ? 0 : pauseMillis;
+        OutboxRelay relay = outbox;
+        if (isLast || relay == null || !(isWoken || relay.isDue())) {
+            return pause;
+        }
+        isWoken = false;
+        boolean isOutdated = !missing.isEmpty() || unsaved.values().stream().anyMatch(changes -> changes.waiting() > 0);
+        return Math.min(pause, relay.apply(isOutdated ? rosters.findUnsaved(own, 0) : unsaved));
     }
 
     private boolean isCheckDue() {

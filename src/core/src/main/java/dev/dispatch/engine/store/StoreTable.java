@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.List;
@@ -43,6 +44,11 @@ public interface StoreTable {
 
     /** See {@link Database#save}. */
     Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers);
+
+    /** Also deletes rows of the outbox, each in the transaction that saves its worker. */
+    default Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
+        return save(workers);
+    }
 
     /** The latest worker of a name, alive or not. */
     Optional<WorkerSnapshot> find(RosterId roster, String name);

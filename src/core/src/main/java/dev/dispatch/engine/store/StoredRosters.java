@@ -1,6 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -190,7 +191,7 @@ final class StoredRosters {
         for (Iterator<List<RosterId>> batches = batches(reported).iterator(); batches.hasNext(); ) {
             List<RosterId> batch = batches.next();
             Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
-            write(workers(changes));
+            write(changes);
             Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> record(id, saved.upTo(), false));
             changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
             cursor = batch.get(batch.size() - 1);
@@ -209,9 +210,11 @@ final class StoredRosters {
         if (!rejected.isEmpty() && (atOnce || Math.abs(now - retriedAt) >= RETRY_MILLIS)) {
             List<Name> some =
                     rejected.keySet().stream().limit(Database.MAX_REJECTED).toList();
-            write(some.stream()
-                    .collect(Collectors.groupingBy(
-                            Name::roster, Collectors.mapping(rejected::get, Collectors.toList()))));
+            write(
+                    some.stream()
+                            .collect(Collectors.groupingBy(
+                                    Name::roster, Collectors.mapping(rejected::get, Collectors.toList()))),
+                    Map.of());
             // The others follow at once if the store accepts these
             retriedAt = some.stream().anyMatch(rejected::containsKey) ? now : retriedAt;
         }
@@ -225,7 +228,7 @@ final class StoredRosters {
         saveCopies(own(), true);
         Map<RosterId, UnsavedChanges> reported = findUnsaved(ids(Rosters::all), 0);
         for (List<RosterId> batch : batches(reported)) {
-            write(workers(findUnsaved(batch, Integer.MAX_VALUE)));
+            write(findUnsaved(batch, Integer.MAX_VALUE));
         }
         saveCopies(incomplete(reported), false);
     }
@@ -274,7 +277,7 @@ final class StoredRosters {
                     rows += changes.workers().size();
                 }
             }
-            write(workers(batch));
+            write(batch);
             // Of another instance's roster, a worker that the copy lacks may be a new one that its owner has just saved
             if (areOwn) {
                 endMissing(batch, now);
@@ -291,13 +294,7 @@ final class StoredRosters {
                 .filter(worker -> isStale
                         || listed.incomplete()
                         || worker.nextTurnAt() <= now + 2 * WorkerRoster.MERGED_TURNS_MILLIS);
-        return new UnsavedChanges(
-                listed.from(),
-                listed.upTo(),
-                listed.end(),
-                listed.incomplete(),
-                listed.overflowed(),
-                Stream.concat(unlisted, listed.workers().stream()).toList());
+        return listed.with(Stream.concat(unlisted, listed.workers().stream()).toList(), listed.receipts());
     }
 
     /** A roster that has overflowed may not list all ends, and its copy has all living workers. */
@@ -313,18 +310,23 @@ final class StoredRosters {
         });
     }
 
-    private static Map<RosterId, List<WorkerSnapshot>> workers(Map<RosterId, UnsavedChanges> batch) {
+    private void write(Map<RosterId, UnsavedChanges> batch) {
         Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
-        batch.forEach((id, changes) -> workers.put(id, changes.workers()));
-        workers.values().removeIf(List::isEmpty);
-        return workers;
+        Map<RosterId, List<Receipt>> receipts = new HashMap<>();
+        batch.forEach((id, changes) -> {
+            if (!changes.workers().isEmpty() || !changes.receipts().isEmpty()) {
+                workers.put(id, changes.workers());
+                receipts.put(id, changes.receipts());
+            }
+        });
+        write(workers, receipts);
     }
 
-    private void write(Map<RosterId, List<WorkerSnapshot>> workers) {
+    private void write(Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
         // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
         // A command that changes nothing reaches the backups after the changes
         askAll(workers, (id, unused) -> markSaved(id, 0, false));
-        Map<Row, String> rejections = table.save(workers);
+        Map<Row, String> rejections = table.save(workers, receipts);
         Set<Name> refused = new HashSet<>();
         rejections.forEach((row, reason) -> refused.add(reject(row, reason)));
         workers.forEach((id, saved) -> saved.forEach(worker -> {
@@ -366,7 +368,8 @@ final class StoredRosters {
     }
 
     /** Sends all questions before it waits for the first answer. */
-    private static <K, V, R> Map<K, R> askAll(Map<K, V> subjects, BiFunction<K, V, CompletionStage<R>> question) {
+    static <K, V, R extends @Nullable Object> Map<K, R> askAll(
+            Map<K, V> subjects, BiFunction<K, V, CompletionStage<R>> question) {
         Map<K, CompletionStage<R>> pending = new HashMap<>();
         subjects.forEach((key, value) -> pending.put(key, question.apply(key, value)));
         Map<K, R> answers = new HashMap<>();

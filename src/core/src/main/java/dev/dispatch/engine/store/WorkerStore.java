@@ -25,6 +25,7 @@ public final class WorkerStore {
     private final WorkerTable table;
     private final StoreStatus status;
     private final StoreLoop loop;
+    private @Nullable Outbox outbox;
 
     WorkerStore(WorkerTable table, StoreStatus status, ErrorHandler failures) {
         this.table = table;
@@ -62,8 +63,11 @@ public final class WorkerStore {
                             location.toString(),
                             cluster));
         }
-        return table.map(
-                each -> new WorkerStore(each, new StoreStatus(failures.meters()), failures.of("store")).opened());
+        return table.map(each -> {
+            WorkerStore store = new WorkerStore(each, new StoreStatus(failures.meters()), failures.of("store"));
+            store.outbox = application == null ? null : new Outbox(each.dataSource);
+            return store.opened();
+        });
     }
 
     WorkerStore opened() {
@@ -112,6 +116,19 @@ public final class WorkerStore {
         table.expect(kinds.keySet());
         loop.serve(kinds, isAwaited);
         loop.start();
+    }
+
+    /** Null unless the store is the database of the application. */
+    public @Nullable Outbox outbox() {
+        return outbox;
+    }
+
+    /** Begins to apply the rows of the outbox, if there is one. Returns what wakes the loop after a commit. */
+    public Runnable relay(Map<String, OutboxRelay.Kind> kinds) {
+        if (outbox != null) {
+            loop.relay(new OutboxRelay(table, kinds, InstantSource.system()));
+        }
+        return loop::wake;
     }
 
     public StoreStatus status() {

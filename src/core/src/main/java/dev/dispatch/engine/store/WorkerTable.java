@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -10,14 +11,18 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -192,8 +197,38 @@ class WorkerTable extends Database implements StoreTable {
 
     @Override
     public Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers) {
+        return save(workers, Map.of());
+    }
+
+    @Override
+    public Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
         workers.values().forEach(states -> states.forEach(this::measure));
-        return save(workers, batchSize(), UPSERT, row -> values(row.roster(), row.worker()));
+        Map<RosterId, Map<String, List<Receipt>>> byName = new HashMap<>();
+        receipts.forEach((id, some) -> byName.put(id, some.stream().collect(Collectors.groupingBy(Receipt::name))));
+        Function<Row, Stream<Receipt>> applied = row ->
+                byName
+                        .getOrDefault(row.roster(), Map.of())
+                        .getOrDefault(row.worker().name(), List.of())
+                        .stream();
+        Map<Row, String> rejected = save(
+                workers,
+                batchSize(),
+                UPSERT,
+                row -> values(row.roster(), row.worker()),
+                (jdbc, rows) -> Outbox.delete(jdbc, rows.stream().flatMap(applied)));
+        // Left are the rows that found no worker, and those of rejected workers, which must not be applied again
+        Set<Receipt> rest =
+                receipts.values().stream().flatMap(List::stream).collect(Collectors.toCollection(HashSet::new));
+        workers.forEach((id, saved) ->
+                saved.forEach(worker -> applied.apply(new Row(id, worker)).forEach(rest::remove)));
+        rejected.keySet().stream().flatMap(applied).forEach(rest::add);
+        if (!rest.isEmpty()) {
+            write(jdbc -> {
+                Outbox.delete(jdbc, rest.stream());
+                return rest;
+            });
+        }
+        return rejected;
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
@@ -46,17 +47,21 @@ public final class KindRunner<S> {
     private static final int IDLE_SECONDS = 30;
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
 
-    private record Started(RosterClient client, WorkerPager pager, TurnLoop<?> loop, KindMetrics metrics) {}
+    private record Started(
+            RosterClient client, WorkerPager pager, TurnLoop<?> loop, KindMetrics metrics, OutboxRelay.Kind relayed) {}
 
     private final WorkerKind<S> kind;
     private final InstantSource clock;
     private final ClusterRosters rosters = new ClusterRosters();
+    private final KindWorkers<S> workers;
+
     private volatile @Nullable Started started;
 
     /** Starts nothing yet. */
     public KindRunner(WorkerKind<S> kind, InstantSource clock) {
         this.kind = kind;
         this.clock = clock;
+        this.workers = new KindWorkers<>(kind, rosters, clock);
     }
 
     public WorkerKind<S> kind() {
@@ -65,7 +70,12 @@ public final class KindRunner<S> {
 
     /** What the application injects. Its calls fail until {@link #start}. */
     public Workers<S> workers() {
-        return new KindWorkers<>(kind, rosters, clock);
+        return workers;
+    }
+
+    /** Only after {@link #start}. */
+    public OutboxRelay.Kind relayed() {
+        return Objects.requireNonNull(started).relayed();
     }
 
     /** For callers that do not read states. */
@@ -117,7 +127,14 @@ public final class KindRunner<S> {
         KindMetrics metrics = new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters()));
         TurnLoop<S> loop = new TurnLoop<>(
                 kind, client, isSuspended, clock, threads(kind), metrics, failures.of("workers-" + kind.name()));
-        started = new Started(client, new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS), loop, metrics);
+        started = new Started(
+                client,
+                new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS),
+                loop,
+                metrics,
+                new RelayedKind<>(workers, client, isSuspended, loop::wake));
+        store.map(WorkerStore::outbox)
+                .ifPresent(outbox -> workers.onCommit.use(new OutboxWriter(outbox, client.rosters())));
         rosters.open(client, heap, isSuspended);
         loop.start();
     }

@@ -13,6 +13,7 @@ import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.worker.InsufficientMemoryException;
+import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
@@ -20,6 +21,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -60,11 +62,19 @@ public class KindWorkers<S> implements Workers<S> {
     private final WorkerKind<S> kind;
     private final RosterAccess rosters;
     private final InstantSource clock;
+    final KindOnCommit<S> onCommit;
 
+    @SuppressWarnings("this-escape") // only kept
     protected KindWorkers(WorkerKind<S> kind, RosterAccess rosters, InstantSource clock) {
         this.kind = kind;
         this.rosters = rosters;
         this.clock = clock;
+        this.onCommit = new KindOnCommit<>(kind.name(), this, rosters, clock);
+    }
+
+    @Override
+    public OnCommit<S> onCommit() {
+        return onCommit;
     }
 
     @Override
@@ -75,6 +85,7 @@ public class KindWorkers<S> implements Workers<S> {
     /** Checks all workers before it enlists any. Of a large batch, it keeps only one chunk encoded, and encodes the others twice. */
     @Override
     public long enlist(Map<String, S> states) {
+        onCommit.noticePlainCall("enlist");
         long now = clock.millis();
         List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
         IntFunction<WorkerRoster.Result> encode =
@@ -108,10 +119,20 @@ public class KindWorkers<S> implements Workers<S> {
         return enlisted;
     }
 
+    /** Checks and encodes a new worker. */
+    WorkerRoster.Result newcomer(String name, S state) {
+        return newcomer(new AbstractMap.SimpleEntry<>(name, state), clock.millis(), 0);
+    }
+
+    /** Checks and normalizes the name of a new worker. */
+    String checked(String name) {
+        Objects.requireNonNull(name, "The name of a worker is null");
+        return naming(name, () -> new WorkerName(name).value());
+    }
+
     private WorkerRoster.Result newcomer(Map.Entry<String, S> entry, long now, double place) {
-        String given = Objects.requireNonNull(entry.getKey(), "The name of a worker is null");
-        S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + given + " is null");
-        String name = naming(given, () -> new WorkerName(given).value());
+        String name = checked(entry.getKey());
+        S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + name + " is null");
         return naming(
                 name,
                 () -> WorkerRoster.Result.ofNew(
@@ -134,6 +155,10 @@ public class KindWorkers<S> implements Workers<S> {
 
     private static long bytes(WorkerRoster.Result worker) {
         return WorkerRoster.bytes(worker.name(), Objects.requireNonNull(worker.state()));
+    }
+
+    void reserve(WorkerRoster.Result worker) {
+        reserve(List.of(worker.name()), bytes(worker));
     }
 
     /** Names that are taken need no memory: an application may enlist all its workers at each start. */
@@ -227,18 +252,34 @@ public class KindWorkers<S> implements Workers<S> {
     public void put(String name, S state) {
         Objects.requireNonNull(state, () -> "The state of " + name + " is null");
         byte[] json = naming(name, () -> kind.write(state));
+        onCommit.noticePlainCall("put");
         betweenTurns(name, worker -> {
             if (worker == null) {
                 return enlist(name, state) ? WorkerRoster.Update.MADE : WorkerRoster.Update.OUTDATED;
             }
-            Deadline deadline = WorkerEntry.of(worker).deadline(worker.nextTurnAt());
-            try {
-                deadline = deadline(worker, () -> kind.read(worker).state());
-            } catch (UnreadableStateException e) {
-                log.debug("Replacing a state whose schedule is unknown", e);
-            }
-            return replace(worker, deadline, state, json);
+            return replace(worker, replacedDeadline(worker), state, json);
         });
+    }
+
+    private Deadline replacedDeadline(WorkerSnapshot worker) {
+        try {
+            return deadline(worker, () -> kind.read(worker).state());
+        } catch (UnreadableStateException e) {
+            log.debug("Replacing a state whose schedule is unknown", e);
+            return WorkerEntry.of(worker).deadline(worker.nextTurnAt());
+        }
+    }
+
+    /** The command for a put that the outbox has kept. Another version may have written a state that this one cannot read or schedule. */
+    WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row) {
+        byte[] json = Objects.requireNonNull(row.state());
+        try {
+            return replacement(
+                    worker, replacedDeadline(worker), kind.codec().read(json).state(), json);
+        } catch (RuntimeException e) {
+            log.debug("{} ({}) gets the deadline of a new worker", worker.name(), kind.name(), e);
+            return replacement(worker, json, false, row.next());
+        }
     }
 
     /** The deadline of a worker. If an earlier version has stored it without its schedule, the state tells that schedule. */
@@ -251,22 +292,31 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     private WorkerRoster.Update replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+        rosters.reserve(Math.max(0, json.length - WorkerEntry.of(worker).state().length));
+        WorkerCommand.UpdateWorker update = replacement(worker, before, state, json);
+        return WorkerRoster.Update.values()[rosters.change(named(worker.name()), part -> update)];
+    }
+
+    private WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        rosters.reserve(Math.max(0, json.length - entry.state().length));
-        long now = clock.millis();
-        Deadline next = kind.timing(state).afterUpdate(before, entry.lastDueAt(), now);
-        WorkerCommand.UpdateWorker update = new WorkerCommand.UpdateWorker(
+        boolean isEqual =
+                (entry.isFailing() || entry.losses() > 0) && kind.codec().isEqual(state, entry.state());
+        return replacement(
+                worker, json, isEqual, kind.timing(state).afterUpdate(before, entry.lastDueAt(), clock.millis()));
+    }
+
+    private WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, byte[] json, boolean isEqual, Deadline next) {
+        return new WorkerCommand.UpdateWorker(
                 UUID.randomUUID(),
                 worker.name(),
                 worker.enlistedAt(),
-                entry.revision(),
+                WorkerEntry.of(worker).revision(),
                 json,
-                (entry.isFailing() || entry.losses() > 0) && kind.codec().isEqual(state, entry.state()),
+                isEqual,
                 next.at(),
                 next.schedule(),
                 next.plannedAt(),
-                now);
-        return WorkerRoster.Update.values()[rosters.change(named(worker.name()), part -> update)];
+                clock.millis());
     }
 
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
@@ -315,6 +365,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public boolean terminate(String name) {
+        onCommit.noticePlainCall("terminate");
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 

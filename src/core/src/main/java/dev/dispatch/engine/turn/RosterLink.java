@@ -162,6 +162,12 @@ final class RosterLink {
         return exchange;
     }
 
+    /** Asks for an exchange, after one that is under way. */
+    void wake() {
+        exists = true;
+        isUnsettled = true;
+    }
+
     boolean awaits(WorkerRoster.Exchange sent) {
         return exchange != null && exchange.firstToken() == sent.firstToken();
     }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
@@ -108,6 +109,11 @@ final class TurnLoop<S> {
     /** Looks after the rosters that live here, but takes no turns yet. */
     void start() {
         thread.start();
+    }
+
+    /** Has the loop ask a roster for due turns now. */
+    void wake(int key) {
+        tell(() -> Optional.ofNullable(rosters.get(key)).ifPresent(RosterLink::wake));
     }
 
     void takeTurns() {

@@ -4,6 +4,7 @@ import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.RosterSnapshot;
@@ -36,6 +37,10 @@ public final class ProtocolTypes {
                         new WorkerCommand.HandOut(exchange.specimen()),
                         in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command"))),
                         (out, handOut) -> out.writeCompact("command", handOut.command())),
+                recordType("dispatch.apply-outbox", ApplyOutbox.class),
+                recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
+                recordType("dispatch.receipt", Receipt.class),
+                new CompactType<>("dispatch.wake-store", new WakeStore(), in -> new WakeStore(), (out, wake) -> {}),
                 recordType("dispatch.entry", WorkerEntry.class),
                 recordType("dispatch.failure", WorkerEntry.Failure.class),
                 recordType("dispatch.attempt", WorkerEntry.Attempt.class),

@@ -1,0 +1,36 @@
+package dev.dispatch.engine.registry.protocol;
+
+import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.WorkerRoster;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
+
+/**
+ * Applies rows of the outbox, one of each name, and answers the ids of those that must wait; see {@link WorkerRoster#apply}.
+ */
+public record ApplyOutbox(long from, List<Change> changes, long now) implements WorkerCommand<long[]> {
+
+    /** Any answer of a command. */
+    public static final int ANY = -1;
+
+    /**
+     * What a row asks for.
+     *
+     * @param expected the answer of the command if the row is done
+     */
+    public record Change(Receipt row, RosterCommand<Integer> command, int expected, boolean isFollowed) {}
+
+    @Override
+    public long[] run(WorkerRoster roster) {
+        LongStream.Builder waiting = LongStream.builder();
+        for (Change change : changes) {
+            BooleanSupplier isDone =
+                    () -> change.command().run(roster) == change.expected() || change.expected() == ANY;
+            if (!roster.apply(change.row(), from, isDone, change.isFollowed(), now)) {
+                waiting.add(change.row().id());
+            }
+        }
+        return waiting.build().toArray();
+    }
+}

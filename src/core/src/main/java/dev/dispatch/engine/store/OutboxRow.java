@@ -1,0 +1,26 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.WorkerRoster;
+
+/**
+ * A change of a worker in the outbox.
+ *
+ * @param id 0 until the row is written
+ * @param createdAt the time of the call, in epoch milliseconds
+ * @param worker its name and, to enlist or put it, its state and first deadline
+ */
+public record OutboxRow(long id, RosterId roster, Operation operation, long createdAt, WorkerRoster.Result worker) {
+
+    /** The methods of {@code OnCommit}. The names are stored. */
+    public enum Operation {
+        ENLIST,
+        PUT,
+        RUN,
+        TERMINATE
+    }
+
+    Receipt receipt() {
+        return new Receipt(worker.name(), id, createdAt);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.store.OutboxRow;
+import dev.dispatch.engine.store.OutboxRow.Operation;
+import dev.dispatch.engine.store.RosterId;
+import dev.dispatch.worker.OnCommit;
+import dev.dispatch.worker.Workers;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks changes of a kind, and writes them to the outbox. Without one, a callback makes them. Thread-safe. */
+final class KindOnCommit<S> implements OnCommit<S> {
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final String kind;
+    private final KindWorkers<S> workers;
+    private final RosterAccess rosters;
+    private final InstantSource clock;
+    private final OnCommit<S> callback;
+    private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfPlainCall = new AtomicBoolean();
+
+    private volatile @Nullable OutboxWriter outbox;
+
+    KindOnCommit(String kind, KindWorkers<S> workers, RosterAccess rosters, InstantSource clock) {
+        this.kind = kind;
+        this.workers = workers;
+        this.rosters = rosters;
+        this.clock = clock;
+        this.callback = new AfterCommit<>(workers);
+    }
+
+    void use(OutboxWriter writer) {
+        outbox = writer;
+    }
+
+    /** Warns once of a change that ignores the transaction around it. */
+    void noticePlainCall(String method) {
+        if (!hasWarnedOfPlainCall.get() && Transactions.isWriting() && !hasWarnedOfPlainCall.getAndSet(true)) {
+            log.warn(
+                    "{} of {} takes effect before the transaction {} commits, and stays after a rollback; call onCommit().{} instead",
+                    method,
+                    kind,
+                    Transactions.name(),
+                    method);
+        }
+    }
+
+    @Override
+    public void enlist(String name, S state) {
+        make(Operation.ENLIST, workers.newcomer(name, state), () -> callback.enlist(name, state));
+    }
+
+    @Override
+    public void put(String name, S state) {
+        make(Operation.PUT, workers.newcomer(name, state), () -> callback.put(name, state));
+    }
+
+    @Override
+    public void run(String name) {
+        make(Operation.RUN, stateless(name), () -> callback.run(name));
+    }
+
+    @Override
+    public void terminate(String name) {
+        make(Operation.TERMINATE, stateless(name), () -> callback.terminate(name));
+    }
+
+    private WorkerRoster.Result stateless(String name) {
+        return WorkerRoster.Result.ofNew(workers.checked(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
+    }
+
+    private void make(Operation operation, WorkerRoster.Result worker, Runnable otherwise) {
+        OutboxRow row =
+                new OutboxRow(0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), worker);
+        boolean isFollowed = Transactions.isFollowed();
+        if (isFollowed && (operation == Operation.ENLIST || operation == Operation.PUT)) {
+            workers.reserve(worker); // nothing can refuse it after the commit
+        }
+        OutboxWriter writer = outbox;
+        if (writer != null && (isFollowed ? writer.add(row) : writer.addBehindOthers(row))) {
+            return;
+        }
+        if (writer != null && isFollowed && !hasWarnedOfCallback.getAndSet(true)) {
+            log.warn(
+                    "The transaction {} is not on the database of the store; a crash just after its commit loses its changes of {}",
+                    Transactions.name(),
+                    kind);
+        }
+        otherwise.run();
+    }
+}

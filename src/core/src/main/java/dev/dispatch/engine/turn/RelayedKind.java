@@ -1,0 +1,35 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.OutboxRelay;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+
+/** A kind as the relay of the outbox sees it. */
+record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSupplier isSuspended, IntConsumer loop)
+        implements OutboxRelay.Kind {
+
+    @Override
+    public Rosters rosters() {
+        return client.rosters();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return client.isWritable() && !isSuspended.getAsBoolean();
+    }
+
+    @Override
+    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row) {
+        return workers.replacement(worker, row);
+    }
+
+    @Override
+    public void wake(int key) {
+        loop.accept(key);
+    }
+}
