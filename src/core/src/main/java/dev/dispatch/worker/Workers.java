@@ -1,6 +1,5 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.turn.AfterCommit;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
@@ -37,7 +36,8 @@ public interface Workers<S> {
 
     /** Changes that follow the present transaction of Spring. All other methods take effect at once, also if it rolls back. */
     default OnCommit<S> onCommit() {
-        return new AfterCommit<>(this);
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement onCommit(); TestWorkers does");
     }
 
     /**

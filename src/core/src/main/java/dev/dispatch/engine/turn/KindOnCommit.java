@@ -23,7 +23,7 @@ final class KindOnCommit<S> implements OnCommit<S> {
     private final KindWorkers<S> workers;
     private final RosterAccess rosters;
     private final InstantSource clock;
-    private final OnCommit<S> callback;
+
     private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
     private final AtomicBoolean hasWarnedOfPlainCall = new AtomicBoolean();
 
@@ -34,7 +34,6 @@ final class KindOnCommit<S> implements OnCommit<S> {
         this.workers = workers;
         this.rosters = rosters;
         this.clock = clock;
-        this.callback = new AfterCommit<>(workers);
     }
 
     void use(OutboxWriter writer) {
@@ -55,29 +54,29 @@ final class KindOnCommit<S> implements OnCommit<S> {
 
     @Override
     public void enlist(String name, S state) {
-        make(Operation.ENLIST, workers.newcomer(name, state), () -> callback.enlist(name, state));
+        make(Operation.ENLIST, workers.newcomer(name, state), () -> workers.enlist(name, state));
     }
 
     @Override
     public void put(String name, S state) {
-        make(Operation.PUT, workers.newcomer(name, state), () -> callback.put(name, state));
+        make(Operation.PUT, workers.newcomer(name, state), () -> workers.put(name, state));
     }
 
     @Override
     public void run(String name) {
-        make(Operation.RUN, stateless(name), () -> callback.run(name));
+        make(Operation.RUN, stateless(name), () -> workers.run(name));
     }
 
     @Override
     public void terminate(String name) {
-        make(Operation.TERMINATE, stateless(name), () -> callback.terminate(name));
+        make(Operation.TERMINATE, stateless(name), () -> workers.terminate(name));
     }
 
     private WorkerRoster.Result stateless(String name) {
         return WorkerRoster.Result.ofNew(workers.checked(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
     }
 
-    private void make(Operation operation, WorkerRoster.Result worker, Runnable otherwise) {
+    private void make(Operation operation, WorkerRoster.Result worker, Runnable plainCall) {
         OutboxRow row =
                 new OutboxRow(0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), worker);
         boolean isFollowed = Transactions.isFollowed();
@@ -88,12 +87,28 @@ final class KindOnCommit<S> implements OnCommit<S> {
         if (writer != null && (isFollowed ? writer.add(row) : writer.addBehindOthers(row))) {
             return;
         }
-        if (writer != null && isFollowed && !hasWarnedOfCallback.getAndSet(true)) {
+        if (!isFollowed) {
+            plainCall.run();
+            return;
+        }
+        if (writer != null && !hasWarnedOfCallback.getAndSet(true)) {
             log.warn(
                     "The transaction {} is not on the database of the store; a crash just after its commit loses its changes of {}",
                     Transactions.name(),
                     kind);
         }
-        otherwise.run();
+        Transactions.afterCommit(isLate -> {
+            try {
+                plainCall.run();
+            } catch (RuntimeException e) {
+                // The caller would take an exception for a rollback
+                log.error(
+                        "A transaction has committed, but its {} of {} ({}) failed; nothing retries it",
+                        operation,
+                        worker.name(),
+                        kind,
+                        e);
+            }
+        });
     }
 }

@@ -114,7 +114,9 @@ final class SimulatedCluster {
     static Map<String, WorkerSnapshot> workers(@Nullable Roster roster) {
         Map<String, WorkerSnapshot> workers = new TreeMap<>();
         if (roster != null) {
-            roster.living().forEach(worker -> workers.put(worker.name(), worker));
+            roster.living().stream()
+                    .filter(worker -> !SimulatedTransactions.has(worker.name()))
+                    .forEach(worker -> workers.put(worker.name(), worker));
         }
         return workers;
     }

@@ -13,6 +13,7 @@ import dev.dispatch.engine.registry.protocol.WorkerCommand.HandOut;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import dev.dispatch.testing.TestSettings;
@@ -102,6 +103,19 @@ final class SimulatedInstance {
                         "exchange", call -> exchange((Integer) call[0], (WorkerRoster.Exchange) call[1])));
         RosterMerges merges = Stubs.of(RosterMerges.class, Map.of("inProgress", none -> unmerged > 0));
         return new RosterClient(rosters, centers, merges, DEFAULTS);
+    }
+
+    /** Its kind, for the relay of the outbox. */
+    OutboxRelay.Kind relayed(Rosters rosters) {
+        RosterClient client = client();
+        return new RelayedKind<>(
+                new KindWorkers<>(kind, client, () -> Instant.ofEpochMilli(time.now())),
+                new RosterClient(rosters, client.instances(), client.merges(), DEFAULTS),
+                () -> time.now() < suspendedUntil,
+                key -> {
+                    loop.wake(key);
+                    stepIn(0);
+                });
     }
 
     /** The keys of the rosters that live here. */

@@ -13,14 +13,17 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.engine.store.SimulatedTable;
 import dev.dispatch.engine.store.StoreException;
 import dev.dispatch.engine.store.StoreLoop;
 import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.store.StoreTable;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,7 +41,7 @@ import org.springframework.util.ErrorHandler;
 
 /** Runs the real {@link StoreLoop} of each instance on the real table, with a database that is slow or away at times. */
 final class SimulatedStore implements AutoCloseable {
-    private static final String KIND = "simulated";
+    static final String KIND = "simulated";
     private static final String AWAY = "The simulated store is away";
     private static final long FLUSH_MILLIS = 15_000;
 
@@ -50,10 +53,12 @@ final class SimulatedStore implements AutoCloseable {
 
     private final WorkerSimulation world;
     private final VirtualTime time;
-    private final SimulatedTable table = new SimulatedTable();
+    final SimulatedTable table = new SimulatedTable();
 
     /** Completes when an instance has saved its rest. */
     private final Map<SimulatedInstance, CompletableFuture<Boolean>> flushed = new HashMap<>();
+
+    private final Map<SimulatedInstance, StoreLoop> loops = new HashMap<>();
 
     SimulatedStore(WorkerSimulation world) {
         this.world = world;
@@ -73,13 +78,19 @@ final class SimulatedStore implements AutoCloseable {
                 time.fail(failure);
             }
         };
+        StoreTable connected =
+                table.connect(() -> delay(instance), world.planted == WorkerSimulation.Bug.DELETE_BEFORE_SAVE);
         StoreLoop loop = new StoreLoop(
-                table.connect(() -> delay(instance)),
+                connected,
                 status,
                 failures,
                 () -> Instant.ofEpochMilli(time.now()),
                 () -> TimeUnit.MILLISECONDS.toNanos(time.now()));
-        loop.serve(Map.of(KIND, rosters(instance)), world.settings.awaitStore());
+        Rosters rosters = rosters(instance);
+        loop.serve(Map.of(KIND, rosters), world.settings.awaitStore());
+        loop.relay(new OutboxRelay(
+                connected.database(), Map.of(KIND, instance.relayed(rosters)), () -> Instant.ofEpochMilli(time.now())));
+        loops.put(instance, loop);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         flushed.put(instance, done);
         instance.after(0, () -> step(instance, loop, status, done));
@@ -95,6 +106,10 @@ final class SimulatedStore implements AutoCloseable {
             instance.after(
                     pause == 0 ? 0 : Math.max(pause, MIN_PAUSE_MILLIS), () -> step(instance, loop, status, done));
         }
+    }
+
+    void wake(SimulatedInstance instance) {
+        Objects.requireNonNull(loops.get(instance)).wake();
     }
 
     /** Blocks until an instance that stops has saved its rest, or gives up. */
@@ -119,22 +134,25 @@ final class SimulatedStore implements AutoCloseable {
         return Stubs.of(
                 Rosters.class,
                 Map.of(
-                        "own", none -> instance.own(),
+                        "own",
+                        none -> instance.own(),
                         "all",
-                                none -> IntStream.range(0, instance.side.partitions.size())
-                                        .boxed()
-                                        .collect(Collectors.toSet()),
+                        none -> IntStream.range(0, instance.side.partitions.size())
+                                .boxed()
+                                .collect(Collectors.toSet()),
                         "copy",
-                                call -> submit(instance, (int) call[0], new Copy())
-                                        .join()
-                                        .orElse(null),
+                        call -> submit(instance, (int) call[0], new Copy())
+                                .join()
+                                .orElse(null),
                         "findUnsaved",
-                                call -> findUnsaved(instance, (Set<Integer>) call[0], new FindUnsaved((int) call[1])),
-                        "load", call -> submit(instance, (int) call[0], load((Roster) call[1])),
+                        call -> findUnsaved(instance, (Set<Integer>) call[0], new FindUnsaved((int) call[1])),
+                        "load",
+                        call -> submit(instance, (int) call[0], load((Roster) call[1])),
+                        "submit",
+                        call -> submit(instance, (int) call[0], (EntryProcessor<Integer, Roster, ?>) call[1]),
                         "markSaved",
-                                call -> submit(
-                                        instance, (int) call[0], new MarkSaved(instance.id, (long) call[1], (boolean)
-                                                call[2]))));
+                        call -> submit(instance, (int) call[0], new MarkSaved(instance.id, (long) call[1], (boolean)
+                                call[2]))));
     }
 
     private record Copy() implements EntryProcessor<Integer, Roster, Optional<Roster>>, ReadOnly {
@@ -159,7 +177,11 @@ final class SimulatedStore implements AutoCloseable {
                     ? query.process(partition.owner)
                     : submit(instance, key, query).join();
             if (changes != null) {
-                answers.put(key, changes);
+                answers.put(
+                        key,
+                        world.planted == WorkerSimulation.Bug.RECEIPT_IS_LOST
+                                ? changes.with(changes.workers(), List.of())
+                                : changes);
             }
         }
         return CompletableFuture.completedFuture(answers);

@@ -15,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class SimulatedWorkers {
     private static final long CRON_MILLIS = 3_000;
     private static final Schedule RARE_IN_NEWER_VERSION = Schedule.every(Duration.ofSeconds(15));
-    private static final StateCodec<State> CODEC =
+    static final StateCodec<State> CODEC =
             new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(State.class));
 
     /** How a worker behaves; also its name. */
@@ -106,6 +106,9 @@ final class SimulatedWorkers {
             @Override
             public State turn(State state, Turn turn) throws InterruptedException {
                 time.requireRunning();
+                if (center.isAlive && SimulatedTransactions.has(turn.name())) {
+                    return world.transactions.turn(state, (RunningTurn<?>) turn);
+                }
                 return center.isAlive ? take(center, state, (RunningTurn<?>) turn) : state;
             }
 

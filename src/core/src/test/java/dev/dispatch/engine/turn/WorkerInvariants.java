@@ -56,7 +56,10 @@ final class WorkerInvariants {
         KILLER_IS_PAUSED,
         INNOCENT_IS_NOT_PAUSED,
         CRON_TIME_HAS_ONE_TURN,
-        LEAVE_REPEATS_NO_TURN
+        LEAVE_REPEATS_NO_TURN,
+        COMMIT_TAKES_EFFECT,
+        COMMIT_TAKES_EFFECT_ONCE,
+        COMMITS_KEEP_THEIR_ORDER
     }
 
     static final class Violation extends RuntimeException {
@@ -143,7 +146,7 @@ final class WorkerInvariants {
         return workers.values().stream().map(WorkerInvariants::describe).toList();
     }
 
-    private void require(Invariant invariant, boolean holds, Supplier<?> details) {
+    void require(Invariant invariant, boolean holds, Supplier<?> details) {
         if (!holds) {
             time.fail(
                     new Violation(invariant, "at %,d ms: %s".formatted(time.now() - VirtualTime.START, details.get())));
@@ -151,7 +154,7 @@ final class WorkerInvariants {
     }
 
     /** Whether a split or its merges overlap the time since then. */
-    private boolean wasDivided(long since) {
+    boolean wasDivided(long since) {
         return since <= world.cluster.dividedUntil;
     }
 

@@ -55,7 +55,11 @@ public final class WorkerSimulation {
         /** A roster forgets that an attempt runs. */
         MARK_IS_LOST,
         /** A result is committed although another attempt has begun since. */
-        COMMIT_WITHOUT_TOKEN
+        COMMIT_WITHOUT_TOKEN,
+        /** A row of the outbox is deleted in one transaction, and its effect is saved in the next. */
+        DELETE_BEFORE_SAVE,
+        /** The effect of a row is saved, and the row stays. */
+        RECEIPT_IS_LOST
     }
 
     final VirtualTime time = new VirtualTime();
@@ -66,7 +70,8 @@ public final class WorkerSimulation {
     final SimulatedWorkers workers = new SimulatedWorkers(this);
     final WorkerInvariants invariants = new WorkerInvariants(this);
 
-    private final @Nullable Bug planted;
+    final SimulatedTransactions transactions = new SimulatedTransactions(this);
+    final @Nullable Bug planted;
     private final @Nullable Consumer<String> trace;
     private final List<Fault> faults;
     private final List<Role> roles;
@@ -125,6 +130,13 @@ public final class WorkerSimulation {
         repeat(() -> 1_000, invariants::checkProgress);
         int callMillis = any(List.of(500, 2_000, 10_000));
         repeat(() -> random.nextInt(callMillis), () -> call(any(List.of(Call.values())), any(roles)));
+        int commitMillis = any(List.of(1_000, 5_000));
+        repeat(() -> random.nextInt(commitMillis), () -> {
+            if (!isQuiet) {
+                transactions.begin();
+            }
+        });
+        repeat(() -> 1_000, transactions::checkStore);
         int faultMillis = any(List.of(1_000, 4_000, 20_000));
         repeat(() -> random.nextInt(faultMillis), () -> inject(any(faults)));
         time.sleep(FAULTS_MILLIS);
@@ -132,6 +144,7 @@ public final class WorkerSimulation {
         disturb(0);
         time.sleepUntil(
                 () -> time.now() - calmSince() > QUIET_MILLIS && roles.stream().noneMatch(invariants::isCalled));
+        transactions.checkEffects();
         if (random.nextBoolean()) {
             stopAll();
         } else {
@@ -193,6 +206,7 @@ public final class WorkerSimulation {
         isUpset = true;
         if (fault == Fault.FULL_CRASH) {
             cluster.crashAll();
+            transactions.allCrashed();
             invariants.allEnded(false, calmSince);
             cluster.coldStart(size);
         } else if (fault == Fault.FULL_STOP) {
@@ -275,7 +289,10 @@ public final class WorkerSimulation {
     }
 
     int key(String name) {
-        return Role.valueOf(name).ordinal() % cluster.main.partitions.size();
+        int number = SimulatedTransactions.has(name)
+                ? name.hashCode() & Integer.MAX_VALUE
+                : Role.valueOf(name).ordinal();
+        return number % cluster.main.partitions.size();
     }
 
     UUID newId() {
@@ -308,7 +325,7 @@ public final class WorkerSimulation {
     /** Plants the bug, if there is one, when an exchange arrives. */
     Exchange tamper(Exchange exchange, Partition partition) {
         Roster roster = partition.owner.getValue();
-        if (planted == null || roster == null) {
+        if (roster == null || (planted != Bug.MARK_IS_LOST && planted != Bug.COMMIT_WITHOUT_TOKEN)) {
             return exchange;
         }
         if (planted == Bug.MARK_IS_LOST) {

@@ -36,7 +36,12 @@ class WorkerSimulationTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"MARK_IS_LOST, ONE_ATTEMPT_AT_A_TIME", "COMMIT_WITHOUT_TOKEN, COMMIT_FOLLOWS_ITS_STATE"})
+    @CsvSource({
+        "MARK_IS_LOST, ONE_ATTEMPT_AT_A_TIME",
+        "COMMIT_WITHOUT_TOKEN, COMMIT_FOLLOWS_ITS_STATE",
+        "DELETE_BEFORE_SAVE, COMMIT_TAKES_EFFECT",
+        "RECEIPT_IS_LOST, COMMIT_TAKES_EFFECT_ONCE"
+    })
     void plantedBugIsFound(Bug bug, Invariant broken) {
         assertThat(LongStream.rangeClosed(1, SCHEDULES)
                         .mapToObj(seed -> new WorkerSimulation(seed, bug, null).run())
