@@ -25,10 +25,10 @@
             <artifactId>dispatch-spring-boot-starter</artifactId>
             <version>0.1.0-SNAPSHOT</version>
         </dependency>
-        <!-- For dispatch.store.type=sqlite -->
+        <!-- The database of the sites and their workers -->
         <dependency>
-            <groupId>org.springframework</groupId>
-            <artifactId>spring-jdbc</artifactId>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-jdbc</artifactId>
         </dependency>
         <dependency>
             <groupId>org.xerial</groupId>

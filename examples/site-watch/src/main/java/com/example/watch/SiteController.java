@@ -1,9 +1,7 @@
 package com.example.watch;
 
 import dev.dispatch.worker.Status;
-import dev.dispatch.worker.Workers;
 import java.net.URI;
-import java.util.Comparator;
 import java.util.List;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -16,29 +14,33 @@ import org.springframework.web.server.ResponseStatusException;
 /** The sites that all instances watch together. */
 @RestController
 class SiteController {
-    private final Workers<Site> sites;
+    private final Sites sites;
 
-    SiteController(Workers<Site> sites) {
+    SiteController(Sites sites) {
         this.sites = sites;
     }
 
     @GetMapping("/sites")
     List<Status<Site>> all() {
-        return sites.stream().sorted(Comparator.comparing(Status::name)).toList();
+        return sites.all();
     }
 
     @PostMapping("/sites")
     void watch(@RequestParam String name, @RequestParam URI url) {
+        // Dispatch trims names and joins blanks, so two rows could mean one worker
+        if (name.length() > 64 || !name.matches("[\\w.-]+( [\\w.-]+)*")) {
+            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "A name has up to 64 letters and digits, in words");
+        }
         if (url.getHost() == null || !List.of("http", "https").contains(url.getScheme())) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "Not a web address: " + url);
         }
-        if (!sites.enlist(name, new Site(url.toString(), 0, "Not checked yet"))) {
+        if (!sites.watch(name, url.toString())) {
             throw new ResponseStatusException(HttpStatus.CONFLICT, name + " is already watched");
         }
     }
 
     @DeleteMapping("/sites")
     void forget(@RequestParam String name) {
-        sites.terminate(name);
+        sites.forget(name);
     }
 }

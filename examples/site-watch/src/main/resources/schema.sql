@@ -1,0 +1,4 @@
+CREATE TABLE IF NOT EXISTS sites (
+    name VARCHAR(64) PRIMARY KEY,
+    url TEXT NOT NULL
+);
