@@ -38,7 +38,7 @@ enum Host {
     enum With {
         NOTHING(""),
         STARTER(dispatch("dispatch-spring-boot-starter", "jar")),
-        /** Its jar is empty, and is built after these tests. */
+        /** Its jar has only a file of defaults, and is built after these tests. */
         BUNDLE(dispatch("dispatch", "pom")),
         /** A plain Hazelcast, like that of the first release. */
         CORE(dispatch("dispatch-core", "jar"));

@@ -163,10 +163,12 @@ class StarterIT {
     }
 
     private Program start(Host host, With with) throws IOException {
+        // The released coordinates open the console by themselves
+        String local = with == With.BUNDLE ? "-Dnothing" : "-Ddispatch.web.local=true";
         // Only the application's own Hazelcast must obey hazelcast.jmx
         return host == Host.OWN_HAZELCAST
-                ? start(classPath(host, with), "-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30))
-                : start(classPath(host, with));
+                ? start(classPath(host, with), local, "-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30))
+                : start(classPath(host, with), local);
     }
 
     private Program start(String classPath, String... flags) throws IOException {
@@ -207,7 +209,10 @@ class StarterIT {
     }
 
     private static String classPath(Host host, With with) throws IOException {
-        return Stream.concat(Stream.of(CLASSES), host.jars(folder, with).stream())
+        Stream<Path> own = with == With.BUNDLE
+                ? Stream.of(CLASSES, Path.of("src/bundle/src/main/resources").toAbsolutePath())
+                : Stream.of(CLASSES);
+        return Stream.concat(own, host.jars(folder, with).stream())
                 .map(Path::toString)
                 .collect(joining(File.pathSeparator));
     }

@@ -1,17 +1,26 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.settings.InvalidSettingsException;
+import dev.dispatch.worker.Workers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Properties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.function.RouterFunction;
@@ -25,6 +34,10 @@ import org.springframework.web.servlet.function.RouterFunctions;
 @Conditional(WorkersWebConfiguration.Enabled.class)
 class WorkersWebConfiguration {
     private static final String PATH = "dispatch.web.path";
+    private static final String ROLE = "dispatch.web.role";
+    private static final String LOCAL = "dispatch.web.local";
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     @Bean
     ApplicationRoutes dispatchApplicationRoutes(Environment settings, ObjectProvider<HandlerMapping> mappings) {
@@ -33,8 +46,41 @@ class WorkersWebConfiguration {
 
     @Bean
     RouterFunction<?> dispatchWorkersRoutes(Environment settings, WorkerEngine engine, ApplicationRoutes own) {
-        ConsoleRoutes console = new ConsoleRoutes(path(settings), engine.kinds(), engine::instances, engine::alone);
+        ConsoleRoutes console =
+                new ConsoleRoutes(path(settings), access(settings), engine.kinds(), engine::instances, engine::alone);
         return RouterFunctions.nest(own.negate(), console.routes());
+    }
+
+    private static ConsoleAccess access(Environment settings) {
+        Properties defaults = releasedDefaults();
+        String role = WorkersAutoConfiguration.bind(settings, ROLE, String.class)
+                .orElse(defaults.getProperty(ROLE, "DISPATCH"))
+                .strip();
+        if (role.isEmpty()) {
+            throw new InvalidSettingsException(ROLE, role, "must be a role, or * for each logged-in user");
+        }
+        boolean local = WorkersAutoConfiguration.bind(settings, LOCAL, Boolean.class)
+                .orElse(Boolean.parseBoolean(defaults.getProperty(LOCAL)));
+        CloudPlatform platform = CloudPlatform.getActive(settings);
+        boolean forwardsHeaders = WorkersAutoConfiguration.bind(
+                        settings, "server.forward-headers-strategy", String.class)
+                .map(strategy -> !strategy.equalsIgnoreCase("none"))
+                .orElse(platform != null && platform.isUsingForwardHeaders());
+        if (local && !forwardsHeaders) {
+            log.warn(
+                    "{}=true: the console needs no login from this machine; set it to false if a proxy runs here",
+                    LOCAL);
+        }
+        return new ConsoleAccess(role, local, forwardsHeaders);
+    }
+
+    /** Empty, unless the application has the coordinates of the first release, {@code dev.dispatch:dispatch}. */
+    private static Properties releasedDefaults() {
+        try {
+            return PropertiesLoaderUtils.loadAllProperties("META-INF/dispatch-defaults.properties");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static String path(Environment settings) {

@@ -13,11 +13,8 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
-import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,15 +33,17 @@ import org.springframework.web.servlet.function.ServerResponse;
 import org.springframework.web.util.HtmlUtils;
 
 /**
- * Serves the console and the API of an application's workers. The application's security rules apply, and requests from other machines
- * need a login. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
+ * Serves the console and the API of an application's workers. The application's security rules apply, and then
+ * {@link ConsoleAccess}. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
  *
  * @param root the path of the console, without a slash at its end
  */
 public record ConsoleRoutes(
-        String root, Map<String, KindRunner<?>> kinds, Supplier<Instances> instances, Supplier<AloneCheck> alone) {
-    private static final Set<String> FORWARDED = Set.of("Forwarded", "X-Forwarded-For");
-    private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]", "::1");
+        String root,
+        ConsoleAccess access,
+        Map<String, KindRunner<?>> kinds,
+        Supplier<Instances> instances,
+        Supplier<AloneCheck> alone) {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     public RouterFunction<ServerResponse> routes() {
@@ -68,19 +67,15 @@ public record ConsoleRoutes(
                 .DELETE(kind + "/", workers::terminate)
                 .POST(kind + "/{action:run|pause|resume|terminate}", workers::steer)
                 .route(path(root + "/api/**"), Http::noRoute)
-                .filter(ConsoleRoutes::guard)
+                .filter(this::guard)
                 .build();
     }
 
     /** Checks the access, and turns each exception into a problem detail. */
-    private static ServerResponse guard(ServerRequest request, HandlerFunction<ServerResponse> handler) {
+    private ServerResponse guard(ServerRequest request, HandlerFunction<ServerResponse> handler) {
         try {
-            return request.principal().isPresent() || isLocal(request.servletRequest())
-                    ? handler.handle(request)
-                    : problem(
-                            request,
-                            HttpStatus.FORBIDDEN,
-                            "Log in to the application, or open this page on its machine");
+            String refusal = access.refusal(request.servletRequest());
+            return refusal == null ? handler.handle(request) : problem(request, HttpStatus.FORBIDDEN, refusal);
         } catch (ResponseStatusException e) {
             return problem(request, HttpStatus.valueOf(e.getStatusCode().value()), e.getReason());
         } catch (IllegalArgumentException e) {
@@ -97,13 +92,6 @@ public record ConsoleRoutes(
                     e);
             return problem(request, HttpStatus.INTERNAL_SERVER_ERROR, "The log of the application has the cause");
         }
-    }
-
-    private static boolean isLocal(HttpServletRequest request) throws IOException {
-        // The name counts, too: another site can point its own name to this machine (DNS rebinding)
-        return LOCAL_NAMES.contains(request.getServerName())
-                && FORWARDED.stream().allMatch(header -> request.getHeader(header) == null)
-                && InetAddress.getByName(request.getRemoteAddr()).isLoopbackAddress();
     }
 
     private ServerResponse page(ServerRequest request) throws IOException {

@@ -34,8 +34,9 @@ class ConsolePathTests {
     @RegisterExtension
     final LoggedWarnings settingWarnings = new LoggedWarnings(UnknownSettings.class);
 
-    private final WebApplicationContextRunner application =
-            new WebApplicationContextRunner().withUserConfiguration(Parcels.class, UnstartedApplication.class);
+    private final WebApplicationContextRunner application = new WebApplicationContextRunner()
+            .withPropertyValues("dispatch.web.local=true")
+            .withUserConfiguration(Parcels.class, UnstartedApplication.class);
 
     @EnableWebMvc
     @RestController

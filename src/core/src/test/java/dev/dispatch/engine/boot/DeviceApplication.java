@@ -52,6 +52,7 @@ class DeviceApplication {
                         "spring.jackson.property-naming-strategy=SNAKE_CASE",
                         "spring.jackson.datatype.datetime.write-dates-as-timestamps=true",
                         "spring.security.user.password=secret",
+                        "spring.security.user.roles=DISPATCH",
                         "springdoc.api-docs.enabled=false")
                 .run(arguments);
     }

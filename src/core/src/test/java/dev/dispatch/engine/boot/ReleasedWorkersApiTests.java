@@ -41,6 +41,7 @@ class ReleasedWorkersApiTests {
 
     ReleasedWorkersApiTests(@TempDir Path folder) {
         application = DeviceApplication.start(
+                "--dispatch.web.local=true",
                 "--dispatch.store.type=sqlite",
                 "--dispatch.store.file=" + folder.resolve("workers.db"),
                 "--dispatch.workers.devices.retry-after=1h",

@@ -54,7 +54,7 @@ class WorkersWebTests {
     private static final Device HEALTHY = new Device("10.0.0.1", 0);
     private static final Device BROKEN = new Device("10.9.<b>7</b>", 0);
 
-    private final ConfigurableApplicationContext application = DeviceApplication.start();
+    private final ConfigurableApplicationContext application = DeviceApplication.start("--dispatch.web.local=true");
     private final WorkerEngine engine = application.getBean(WorkerEngine.class);
     private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
     private final MockMvcTester mvc =
@@ -223,17 +223,6 @@ class WorkersWebTests {
                 call("GET", DEVICES + "?search=" + "a".repeat(65)), 400, "search must have at most 64 characters");
         assertProblem(post("pause", "{\"names\": [" + names + "]}"), 400, "at most 500");
         assertProblem(post("pause", " ".repeat(600_000)), 413, "The body is too large");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"/dispatch", DEVICES})
-    void otherMachinesNeedALogin(String path) {
-        assertThat(mvc.get().uri(path)).hasStatusOk();
-        assertProblem(mvc.get().uri(path).remoteAddress("192.0.2.7").exchange(), 403, "Log in");
-        assertProblem(mvc.get().uri(path).header("X-Forwarded-For", "192.0.2.7").exchange(), 403, "Log in");
-        assertProblem(mvc.get().uri(path).header("Host", "shop.example").exchange(), 403, "Log in");
-        assertThat(mvc.get().uri(path).remoteAddress("192.0.2.7").principal(() -> "Ada"))
-                .hasStatusOk();
     }
 
     @Test

@@ -61,6 +61,7 @@ class ItemApplication {
                         "dispatch.cluster.members=127.0.0.1:" + port,
                         "server.address=127.0.0.1",
                         "server.port=0",
+                        "dispatch.web.local=true",
                         "springdoc.api-docs.enabled=false");
     }
 
