@@ -32,6 +32,9 @@ public final class WorkerRoster extends Roster {
 
     private static final long HOLD_MILLIS = 1_000;
 
+    /** The longest wait for the outbox after a cold start. */
+    private static final long OUTBOX_MILLIS = 60_000;
+
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
@@ -343,10 +346,18 @@ public final class WorkerRoster extends Roster {
         changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
         receipts.put(row, changes.end());
         int slot = workers.find(row.name());
-        if (isFollowed && slot != NameIndex.ABSENT) {
-            workers.entries[slot] = workers.entries[slot].held(now + HOLD_MILLIS);
+        if (slot != NameIndex.ABSENT && !workers.entries[slot].isSuspect()) {
+            workers.entries[slot] = workers.entries[slot].held(isFollowed ? now + HOLD_MILLIS : 0);
         }
         return true;
+    }
+
+    /** Holds the turn of a loaded worker until its rows of the outbox are applied, which may end it. */
+    public void awaitOutbox(String name, long now) {
+        int slot = workers.find(name);
+        if (slot != NameIndex.ABSENT) {
+            workers.entries[slot] = workers.entries[slot].held(now + OUTBOX_MILLIS);
+        }
     }
 
     /** With receipts, lists all changes: a worker is saved in its present state, which has the effects of all its rows. */

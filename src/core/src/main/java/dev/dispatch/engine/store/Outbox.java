@@ -3,25 +3,26 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.ConnectionHolder;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
@@ -47,10 +48,12 @@ public final class Outbox {
      */
     record Committed(OutboxRow row, long enlistAt) {}
 
+    private final Database store;
     private final DataSource application;
     private final JdbcTemplate jdbc;
 
-    Outbox(DataSource application) {
+    Outbox(Database store, DataSource application) {
+        this.store = store;
         // A transaction manager binds its connection to the target of this proxy
         this.application = application instanceof TransactionAwareDataSourceProxy proxy
                 ? Objects.requireNonNull(proxy.getTargetDataSource())
@@ -79,37 +82,24 @@ public final class Outbox {
 
     /** Writes and commits a row if others of its worker are there, and returns whether it did. For a thread without a transaction. */
     public boolean addBehindOthers(OutboxRow row) {
-        return committing(one -> {
-            String select = "SELECT id FROM dispatch_outbox WHERE kind = ? AND name = ? LIMIT 1";
-            boolean hasOthers = !one.queryForList(
-                            select, row.roster().kind(), row.worker().name())
-                    .isEmpty();
-            if (hasOthers) {
-                add(one, row);
+        String select = "SELECT id FROM dispatch_outbox WHERE kind = ? AND name = ? LIMIT 1";
+        if (jdbc.queryForList(select, row.roster().kind(), row.worker().name()).isEmpty()) {
+            return false;
+        }
+        // Not on a connection that is bound to this thread: its transaction may be over, or belong to another manager
+        try {
+            synchronized (this) {
+                return store.write(own -> add(own, row)) > 0;
             }
-            return hasOthers;
-        });
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(e.getMessage() + "; the change may or may not have been made", e);
+        }
     }
 
-    /** Commits the rows that this thread has written after the commit of its transaction. */
-    public void commit() {
-        var unused = committing(one -> true);
-    }
-
-    private boolean committing(Predicate<JdbcTemplate> statements) {
-        return Boolean.TRUE.equals(jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-            boolean result = statements.test(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
-            if (!connection.getAutoCommit()) {
-                connection.commit();
-            }
-            return result;
-        }));
-    }
-
-    private static void add(JdbcTemplate jdbc, OutboxRow row) {
+    private static int add(JdbcTemplate jdbc, OutboxRow row) {
         WorkerRoster.Result worker = row.worker();
         byte[] state = Objects.requireNonNull(worker.state());
-        jdbc.update(
+        return jdbc.update(
                 INSERT,
                 row.roster().kind(),
                 row.roster().key(),
@@ -132,6 +122,16 @@ public final class Outbox {
                 .param("skipped", skipped.isEmpty() ? Set.of("") : skipped)
                 .query((row, index) -> read(row))
                 .list();
+    }
+
+    /** The names that have rows, by roster. */
+    static Map<RosterId, Set<String>> names(JdbcTemplate jdbc) {
+        Map<RosterId, Set<String>> names = new HashMap<>();
+        jdbc.query("SELECT kind, roster, name FROM dispatch_outbox", row -> {
+            names.computeIfAbsent(new RosterId(row.getString(1), row.getInt(2)), id -> new HashSet<>())
+                    .add(row.getString(3));
+        });
+        return names;
     }
 
     private static Committed read(ResultSet row) throws SQLException {

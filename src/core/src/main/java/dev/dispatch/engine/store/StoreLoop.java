@@ -173,7 +173,8 @@ public final class StoreLoop {
         long pause = 0;
         while (pause != DONE && !Thread.currentThread().isInterrupted()) {
             // A wait within the last step may have used up the permit of a wake-up call
-            LockSupport.parkNanos(isWoken && backoffMillis == 0 ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
+            LockSupport.parkNanos(
+                    isWoken && backoffMillis == 0 && !isStopping ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
             pause = Thread.currentThread().isInterrupted() ? DONE : step(isStopping);
         }
     }
@@ -186,7 +187,7 @@ public final class StoreLoop {
      */
     public long step(boolean isLast) {
         try {
-            isWoken &= !isLast;
+
             isSuspect |= isLast; // somebody may have deleted the file just before
             long pause = loadAndSave(isLast);
             boolean hasMore = pause == 0;
@@ -243,7 +244,7 @@ public final class StoreLoop {
         }
         isWoken = false;
         boolean isOutdated = !missing.isEmpty() || unsaved.values().stream().anyMatch(changes -> changes.waiting() > 0);
-        return Math.min(pause, relay.apply(isOutdated ? rosters.findUnsaved(own, 0) : unsaved));
+        return Math.min(pause, relay.apply(rosters.withoutHeld(isOutdated ? rosters.findUnsaved(own, 0) : unsaved)));
     }
 
     private boolean isCheckDue() {

@@ -181,8 +181,7 @@ final class StoredRosters {
      */
     boolean saveNext(Map<RosterId, UnsavedChanges> all, BooleanSupplier isLate) {
         heldAt.values().removeIf(since -> Math.abs(clock.millis() - since) >= HOLD_MILLIS);
-        Map<RosterId, UnsavedChanges> reported = new HashMap<>(all);
-        reported.keySet().removeAll(heldAt.keySet());
+        Map<RosterId, UnsavedChanges> reported = withoutHeld(all);
         Set<RosterId> whole = incomplete(reported);
         whole.addAll(stale);
         saveCopies(whole, true);
@@ -202,6 +201,13 @@ final class StoredRosters {
             }
         }
         return hasMore;
+    }
+
+    /** Leaves out the rosters that wait because of a rejected row. */
+    Map<RosterId, UnsavedChanges> withoutHeld(Map<RosterId, UnsavedChanges> all) {
+        Map<RosterId, UnsavedChanges> others = new HashMap<>(all);
+        others.keySet().removeAll(heldAt.keySet());
+        return others;
     }
 
     /** Tries rejected workers again, because somebody may have mended the store: once a minute, or {@code atOnce}. */

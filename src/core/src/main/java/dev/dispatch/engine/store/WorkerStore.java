@@ -65,7 +65,7 @@ public final class WorkerStore {
         }
         return table.map(each -> {
             WorkerStore store = new WorkerStore(each, new StoreStatus(failures.meters()), failures.of("store"));
-            store.outbox = application == null ? null : new Outbox(each.dataSource);
+            store.outbox = application == null ? null : new Outbox(each, each.dataSource);
             return store.opened();
         });
     }

@@ -274,7 +274,8 @@ class WorkerTable extends Database implements StoreTable {
      */
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
-        NavigableMap<RosterId, Roster> rest = new TreeMap<>();
+        Map<RosterId, Set<String>> outbox = query(Outbox::names);
+        NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>();
         rosters.forEach(id -> rest.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
         String after = "";
         while (!rest.isEmpty()) {
@@ -290,7 +291,9 @@ class WorkerTable extends Database implements StoreTable {
             after = last != null && rest.containsKey(last.roster())
                     ? last.worker().name()
                     : "";
-            Map<RosterId, Roster> complete = last == null ? rest : rest.headMap(last.roster());
+            Map<RosterId, WorkerRoster> complete = last == null ? rest : rest.headMap(last.roster());
+            complete.forEach(
+                    (id, roster) -> outbox.getOrDefault(id, Set.of()).forEach(name -> roster.awaitOutbox(name, now)));
             var unused = receiver.applyAsInt(new TreeMap<>(complete));
             complete.clear();
         }

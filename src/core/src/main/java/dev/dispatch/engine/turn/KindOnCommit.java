@@ -91,6 +91,9 @@ final class KindOnCommit<S> implements OnCommit<S> {
             plainCall.run();
             return;
         }
+        if (operation == Operation.PUT) {
+            workers.requireReplaceable(worker.name());
+        }
         if (writer != null && !hasWarnedOfCallback.getAndSet(true)) {
             log.warn(
                     "The transaction {} is not on the database of the store; a crash just after its commit loses its changes of {}",

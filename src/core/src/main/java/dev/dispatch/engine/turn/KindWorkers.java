@@ -319,6 +319,20 @@ public class KindWorkers<S> implements Workers<S> {
                 clock.millis());
     }
 
+    /** Refuses now what a put from this thread would be refused later. */
+    void requireReplaceable(String name) {
+        WorkerSnapshot worker = RunningTurn.isInTurn() ? snapshot(name) : null;
+        if (worker != null && WorkerEntry.of(worker).attempt() != null) {
+            throw busyInTurn(name);
+        }
+    }
+
+    private static IllegalStateException busyInTurn(String name) {
+        return new IllegalStateException(
+                "%s takes a turn, and cannot be updated from within a turn: the two could wait for each other"
+                        .formatted(name));
+    }
+
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
     private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
         long start = System.nanoTime();
@@ -328,9 +342,7 @@ public class KindWorkers<S> implements Workers<S> {
                 return;
             }
             if (result == WorkerRoster.Update.BUSY && RunningTurn.isInTurn()) {
-                throw new IllegalStateException(
-                        "%s takes a turn, and cannot be updated from within a turn: the two could wait for each other"
-                                .formatted(name));
+                throw busyInTurn(name);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
             if (waited.compareTo(kind.settings().timeout().plus(UPDATE_PATIENCE)) > 0) {

@@ -4,10 +4,13 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.WakeStore;
 import dev.dispatch.engine.store.Outbox;
 import dev.dispatch.engine.store.OutboxRow;
+import dev.dispatch.worker.Workers;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the rows of a kind to the outbox, and wakes the owners of their rosters after the commit. Thread-safe. */
 final class OutboxWriter {
@@ -15,12 +18,15 @@ final class OutboxWriter {
     /** An owner that does not answer must not delay the calls to the others. */
     private static final long ANSWER_MILLIS = 50;
 
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
     private record Committed(OutboxWriter writer, int key) implements Transactions.Action {
 
         @Override
         public void run(boolean isLate) {
             if (isLate) {
-                writer.outbox.commit();
+                log.error(
+                        "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
             }
             writer.wake(key);
         }

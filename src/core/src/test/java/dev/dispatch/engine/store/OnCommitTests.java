@@ -80,6 +80,7 @@ class OnCommitTests {
     static class Application {
 
         final Map<String, CompletableFuture<Boolean>> gates = new ConcurrentHashMap<>();
+        final Map<String, Runnable> actions = new ConcurrentHashMap<>();
         final Queue<String> turns = new ConcurrentLinkedQueue<>();
 
         @Bean
@@ -88,6 +89,7 @@ class OnCommitTests {
                 turns.add(turn.name() + ":" + note.text());
                 gates.getOrDefault(turn.name(), CompletableFuture.completedFuture(true))
                         .get();
+                actions.getOrDefault(turn.name() + ":" + note.text(), () -> {}).run();
                 if (note.text().equals("last")) {
                     turn.finish();
                 }
@@ -282,7 +284,7 @@ class OnCommitTests {
     }
 
     @Test
-    void changeInACallbackOfTheTransactionIsNotLost() {
+    void changeInACallbackOfTheTransactionIsMadeOrReported(CapturedOutput log) {
         commit(() -> {
             enlist("Early");
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -309,7 +311,8 @@ class OnCommitTests {
 
         settle();
         assertThat(Stream.of("BeforeCommit", "AfterCommit", "Early", "Undone").map(this::text))
-                .containsExactly("first", "first", "completed", null);
+                .containsExactly("first", setup == Setup.MANUAL_COMMIT ? null : "first", "completed", null);
+        assertThat(log.toString().contains("called in afterCommit()")).isEqualTo(hasOutbox());
     }
 
     @Test
@@ -349,6 +352,39 @@ class OnCommitTests {
         assertThat(text("Busy")).isEqualTo("first");
         gate.complete(true);
         await().until(() -> turns("Busy").contains("put " + puts));
+    }
+
+    @Test
+    void turnThatPutsItsOwnWorkerSucceedsOrIsRefused() {
+        application.actions.put(
+                "Self:first", () -> commit(() -> notes.onCommit().put("Self", new Note("second"))));
+
+        enlist("Self");
+
+        await().until(() -> hasOutbox()
+                ? turns("Self").contains("second")
+                : String.valueOf(notes.find("Self").orElseThrow().lastFailure()).contains("within a turn"));
+        notes.terminate("Self");
+    }
+
+    @Test
+    void listenerAfterAnInnerTransactionOfAnotherManagerCommitsNoOuterOne() {
+        TransactionTemplate other = new TransactionTemplate(new JdbcTransactionManager(pool()));
+
+        transaction(Propagation.REQUIRED, outer -> {
+            enlist("Outer");
+            other.executeWithoutResult(inner ->
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void afterCompletion(int status) {
+                            enlist("Listener");
+                        }
+                    }));
+            outer.setRollbackOnly();
+        });
+
+        settle();
+        assertThat(Stream.of("Outer", "Listener").map(this::text)).containsExactly(null, "first");
     }
 
     @Test

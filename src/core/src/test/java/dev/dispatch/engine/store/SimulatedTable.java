@@ -49,7 +49,7 @@ public final class SimulatedTable implements AutoCloseable {
 
     /** Commits a row of the outbox with the id that it has, which must be negative. */
     public void commit(OutboxRow row) {
-        new Outbox(source).add(row);
+        new Outbox(table, source).add(row);
         new JdbcTemplate(source).update("UPDATE dispatch_outbox SET id = ? WHERE id > 0", row.id());
     }
 

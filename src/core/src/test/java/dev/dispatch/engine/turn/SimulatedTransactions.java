@@ -32,8 +32,8 @@ final class SimulatedTransactions {
     private static final String ACCOUNT = "account-";
     private static final int ABSENT = -1;
 
-    /** What an account must be like, and when a transaction last set that regardless of what it was before. */
-    private record Expected(int stamp, long since) {}
+    /** What an account must be like, and when a transaction last set that regardless of what it was before; {@code endedBy} is the stamp of its last termination. */
+    private record Expected(int stamp, long since, int endedBy) {}
 
     private final WorkerSimulation world;
     private final VirtualTime time;
@@ -46,7 +46,7 @@ final class SimulatedTransactions {
     private final Set<String> unsavedMails = new TreeSet<>();
     private final Map<String, String> turnIds = new HashMap<>();
 
-    /** The stamp of each account's last turn, since the last crash of all. */
+    /** The least stamp of each account's next turn. */
     private final Map<String, Integer> stamps = new HashMap<>();
 
     private int rows;
@@ -100,14 +100,16 @@ final class SimulatedTransactions {
             unsavedMails.add(name);
             return;
         }
-        Expected before = accounts.getOrDefault(name, new Expected(ABSENT, time.now()));
+        Expected before = accounts.getOrDefault(name, new Expected(ABSENT, time.now(), ABSENT));
         accounts.put(
                 name,
                 switch (row.operation()) {
-                    case ENLIST -> new Expected(before.stamp() == ABSENT ? stamp : before.stamp(), before.since());
-                    case PUT -> new Expected(stamp, time.now());
+                    case ENLIST ->
+                        new Expected(
+                                before.stamp() == ABSENT ? stamp : before.stamp(), before.since(), before.endedBy());
+                    case PUT -> new Expected(stamp, time.now(), before.endedBy());
                     case RUN -> before;
-                    case TERMINATE -> new Expected(ABSENT, time.now());
+                    case TERMINATE -> new Expected(ABSENT, time.now(), stamp);
                 });
     }
 
@@ -137,9 +139,11 @@ final class SimulatedTransactions {
         return state;
     }
 
-    /** Rows whose effects were not saved are applied again. */
+    /** Rows whose effects were not saved are applied again, before their workers take a turn. */
     void allCrashed() {
         stamps.clear();
+        accounts.forEach((name, expected) ->
+                stamps.put(name, expected.stamp() == ABSENT ? expected.endedBy() : expected.stamp()));
     }
 
     /** What a crash of all would leave now: each mail has either its row in the outbox or its worker. */
