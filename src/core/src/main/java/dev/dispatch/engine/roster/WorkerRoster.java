@@ -32,7 +32,7 @@ public final class WorkerRoster extends Roster {
 
     private static final long HOLD_MILLIS = 1_000;
 
-    /** The longest wait for the outbox after a cold start. */
+    /** The longest wait of a turn for rows of the outbox, such as while the database is away. */
     private static final long OUTBOX_MILLIS = 60_000;
 
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
@@ -340,23 +340,28 @@ public final class WorkerRoster extends Roster {
         if (receipts.containsKey(row)) {
             return true;
         }
-        if (changes == null || changes.start() != from || !change.getAsBoolean()) {
+        if (changes == null || changes.start() != from) {
             return false;
         }
-        changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
-        receipts.put(row, changes.end());
-        int slot = workers.find(row.name());
-        if (slot != NameIndex.ABSENT && !workers.entries[slot].isSuspect()) {
-            workers.entries[slot] = workers.entries[slot].held(isFollowed ? now + HOLD_MILLIS : 0);
+        boolean isDone = change.getAsBoolean();
+        if (isDone) {
+            changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
+            receipts.put(row, changes.end());
         }
-        return true;
+        hold(row.name(), isDone && !isFollowed ? 0 : now + OUTBOX_MILLIS);
+        return isDone;
     }
 
     /** Holds the turn of a loaded worker until its rows of the outbox are applied, which may end it. */
     public void awaitOutbox(String name, long now) {
+        hold(name, now + OUTBOX_MILLIS);
+    }
+
+    /** A suspect keeps its own hold. */
+    private void hold(String name, long until) {
         int slot = workers.find(name);
-        if (slot != NameIndex.ABSENT) {
-            workers.entries[slot] = workers.entries[slot].held(now + OUTBOX_MILLIS);
+        if (slot != NameIndex.ABSENT && !workers.entries[slot].isSuspect()) {
+            workers.entries[slot] = workers.entries[slot].held(until);
         }
     }
 

@@ -36,7 +36,7 @@ public final class OutboxRelay {
     /** How soon rows are found whose process has ended between the commit and the wake-up call. */
     private static final long POLL_MILLIS = 1_000;
 
-    /** Below the time for which a roster holds the next turn of a worker whose row waits. */
+    /** How soon a row is tried again whose worker was busy. */
     private static final long RETRY_MILLIS = 200;
 
     /** A short turn has ended by then, so one save has the row and the turn. */
