@@ -40,7 +40,7 @@ jobs:
             17
           cache: maven
       - run: mkdir -p /usr/lib/jvm && cp -a "$JAVA_HOME_25_X64" /usr/lib/jvm/temurin-25
-      # .ci/run installs geckodriver by it
+      # .ci/run installs geckodriver and MySQL by it
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -24,7 +24,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -42,14 +42,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
 /** On SQLite and on a real PostgreSQL. */
 @ParameterizedClass
-@EnumSource(Dialect.class)
+@FieldSource("DIALECTS")
 class HeroDatabaseTests {
+    static final List<Dialect> DIALECTS = List.of(Dialect.SQLITE, Dialect.POSTGRESQL);
+
     private static final TurnRules OTHER_RULES = new TurnRules(Duration.ofSeconds(8), 0.1, 0.5, 40, 40);
     private static final long NOW = 1_764_300_000_123L;
     private static final int PARTITIONS = 3;
@@ -61,7 +63,7 @@ class HeroDatabaseTests {
     static Path folder = Path.of("");
 
     /** All tests of a dialect share a database, except those that change its tables. */
-    private static final Map<Dialect, String> SHARED = new EnumMap<>(Dialect.class);
+    private static final Map<Dialect, String> SHARED = new HashMap<>();
 
     private final List<Connections> pools = new ArrayList<>();
     private String url = "";

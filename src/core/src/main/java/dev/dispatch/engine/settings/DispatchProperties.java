@@ -112,6 +112,8 @@ public record DispatchProperties(
      * @param username of the database
      * @param password of the database
      * @param acknowledge when a change is answered
+     * @param dataSource the name of the application's DataSource bean; by default the primary or only one
+     * @param initializeSchema whether Dispatch creates and upgrades the tables of workers
      */
     public record Store(
             @Nullable StoreType type,
@@ -119,13 +121,16 @@ public record DispatchProperties(
             @Nullable String url,
             @Nullable String username,
             @Nullable String password,
-            @DefaultValue("memory") Acknowledge acknowledge) {
+            @DefaultValue("memory") Acknowledge acknowledge,
+            @Nullable String dataSource,
+            @DefaultValue("true") boolean initializeSchema) {
 
         /** Empty values count as unset. */
         public Store {
             file = unlessEmpty(file);
             url = unlessEmpty(url);
             username = unlessEmpty(username);
+            dataSource = unlessEmpty(dataSource);
             password = unlessEmpty(password);
         }
 

@@ -41,6 +41,8 @@ public final class UnknownSettings {
     public static void warnInProgram(Environment environment, List<String> own) {
         UnknownSettings settings = new UnknownSettings(List.of());
         settings.add(DISPATCH, own);
+        settings.known.removeAll(
+                List.of(DISPATCH.append("store.data-source"), DISPATCH.append("store.initialize-schema")));
         settings.warn(environment);
     }
 

@@ -32,7 +32,7 @@ import org.sqlite.SQLiteDataSource;
 import org.sqlite.SQLiteJDBCLoader;
 
 /**
- * Connections to a store that is not the application's database. Keeps returned connections for the next caller, so one thread needs one
+ * Connections of the store's own, outside any pool of the application. Keeps returned connections for the next caller, so one thread needs one
  * connection. Thread-safe.
  */
 public final class Connections extends DelegatingDataSource implements AutoCloseable {
@@ -44,7 +44,7 @@ public final class Connections extends DelegatingDataSource implements AutoClose
 
     private boolean isClosed;
 
-    private Connections(DataSource driver, @Nullable Path file) {
+    Connections(DataSource driver, @Nullable Path file) {
         super(driver);
         this.file = file == null ? null : new StoreFile(file, this::evict);
     }

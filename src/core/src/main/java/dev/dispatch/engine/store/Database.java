@@ -4,6 +4,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.Terms;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -31,34 +33,47 @@ public abstract class Database {
     /** The file or URL, for messages. */
     public final String place;
 
-    final Dialect dialect;
     final DataSource dataSource;
+    private final Supplier<Dialect> dialect;
+
+    /** For connections that have none; zero leaves them so. */
+    private final Duration networkTimeout;
 
     /** Does not connect. */
     protected Database(DataSource dataSource, Dialect dialect, String place) {
+        this(dataSource, () -> dialect, place, Duration.ZERO);
+    }
+
+    Database(DataSource dataSource, Supplier<Dialect> dialect, String place, Duration networkTimeout) {
         this.dataSource = dataSource;
         this.dialect = dialect;
         this.place = place;
+        this.networkTimeout = networkTimeout;
+    }
+
+    /** May connect, if no connection has been made yet. */
+    final Dialect dialect() {
+        return dialect.get();
     }
 
     /** Whether a save replaces the row {@code old} by {@code next}, as the {@link Upsert} of the table does. */
     protected abstract boolean replaces(WorkerSnapshot old, WorkerSnapshot next);
 
     public <T> T read(Function<JdbcTemplate, T> statements) {
-        return run("BEGIN", statements);
+        return run(jdbc -> jdbc.execute("BEGIN"), statements);
     }
 
     public <T> T write(Function<JdbcTemplate, T> statements) {
-        return run(dialect.beginWrite, statements);
+        return run(dialect()::beginWrite, statements);
     }
 
     /**
      * Not by {@code setAutoCommit}: then SQLite's driver begins the next transaction with each commit, and other instances could not write
      * until the connection is back in the pool.
      */
-    private <T> T run(String begin, Function<JdbcTemplate, T> statements) {
+    private <T> T run(Consumer<JdbcTemplate> begin, Function<JdbcTemplate, T> statements) {
         return query(jdbc -> {
-            jdbc.execute(begin);
+            begin.accept(jdbc);
             try {
                 T result = statements.apply(jdbc);
                 jdbc.execute("COMMIT");
@@ -77,26 +92,37 @@ public abstract class Database {
     /** Runs statements on one connection, without the two round trips of a transaction. */
     <T> T query(Function<JdbcTemplate, T> statements) {
         try (Connection connection = dataSource.getConnection();
-                AutoCommit autoCommit = new AutoCommit(connection, connection.getAutoCommit())) {
-            autoCommit.enable();
+                Loan loan = new Loan(
+                        connection,
+                        connection.getAutoCommit(),
+                        !networkTimeout.isZero() && connection.getNetworkTimeout() == 0)) {
+            loan.begin(networkTimeout);
             return statements.apply(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
+        } catch (StoreException e) {
+            throw e;
         } catch (SQLException | RuntimeException e) {
             throw explain(e);
         }
     }
 
-    /** The pool of an application may have auto-commit off, and gets its connection back in that mode. */
-    private record AutoCommit(Connection connection, boolean wasOn) implements AutoCloseable {
-        void enable() throws SQLException {
-            if (!wasOn) {
+    /** A connection of an application's pool may have no auto-commit and no timeout, and goes back as it came. */
+    private record Loan(Connection connection, boolean hadAutoCommit, boolean needsTimeout) implements AutoCloseable {
+        void begin(Duration timeout) throws SQLException {
+            if (needsTimeout) {
+                connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+            }
+            if (!hadAutoCommit) {
                 connection.setAutoCommit(true);
             }
         }
 
         @Override
         public void close() throws SQLException {
-            if (!wasOn) {
+            if (!hadAutoCommit) {
                 connection.setAutoCommit(false);
+            }
+            if (needsTimeout) {
+                connection.setNetworkTimeout(Runnable::run, 0);
             }
         }
     }
@@ -110,11 +136,11 @@ public abstract class Database {
             }
         }
         if (cause != null) {
-            if (!dialect.rejectsRow(cause) && dataSource instanceof Connections own) {
+            if (!dialect().rejectsRow(cause) && dataSource instanceof Connections own) {
                 // A connection can look alive and be useless, such as one to a server that has become a standby
                 own.evict();
             }
-            return dialect.explain(place, cause);
+            return dialect().explain(place, cause);
         }
         return failure instanceof RuntimeException other ? other : new IllegalStateException(failure);
     }
@@ -151,7 +177,7 @@ public abstract class Database {
         Consumer<List<Row>> upsert = some -> {
             List<@Nullable Object[]> columns = some.stream().map(values).toList();
             write(jdbc -> {
-                dialect.save(jdbc, table, columns);
+                dialect().save(jdbc, table, columns);
                 alongside.accept(jdbc, some);
                 return columns;
             });
@@ -196,7 +222,7 @@ public abstract class Database {
 
     /** Why the database rejects a row. Throws the failure again if the whole store has failed. */
     private String rejection(StoreException failure) {
-        if (failure.getCause() instanceof SQLException cause && dialect.rejectsRow(cause)) {
+        if (failure.getCause() instanceof SQLException cause && dialect().rejectsRow(cause)) {
             return Dialect.message(cause);
         }
         throw failure;
@@ -230,13 +256,20 @@ public abstract class Database {
     }
 
     protected final List<String> tables(JdbcTemplate jdbc) {
-        return jdbc.queryForList(dialect.selectTables, String.class);
+        return jdbc.queryForList(dialect().selectTables(), String.class);
     }
 
     /** Refuses a damaged table; null checks the whole database. */
     public final void requireSound(@Nullable String table) {
-        query(jdbc -> dialect.defect(jdbc, table)).ifPresent(defect -> {
+        query(jdbc -> dialect().defect(jdbc, table)).ifPresent(defect -> {
             throw new StoreException(Dialect.DAMAGED.formatted(place, defect), true);
+        });
+    }
+
+    /** Refuses a database that would not keep names exactly. */
+    final void requireExact() {
+        query(dialect()::inexactness).ifPresent(reason -> {
+            throw new StoreException(place + " " + reason, true);
         });
     }
 

@@ -5,14 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.core.io.support.EncodedResource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
@@ -42,10 +42,9 @@ public record Schema(String folder, String history, List<String> scripts) {
      * @throws StoreException permanent if a newer version of Dispatch has written it
      */
     public int version(Database database, JdbcTemplate jdbc) {
-        int version = JdbcClient.create(jdbc)
-                .sql("SELECT coalesce(max(CAST(version AS INTEGER)), 0) FROM " + history + " WHERE success")
-                .query(Integer.class)
-                .single();
+        int version =
+                jdbc.query("SELECT version FROM " + history + " WHERE success", (row, index) -> row.getInt(1)).stream()
+                        .reduce(0, Math::max);
         if (version > latest()) {
             throw database.refusal(
                     "was written by a newer version of Dispatch (schema %d, this one knows %d); start that version, or"
@@ -54,34 +53,43 @@ public record Schema(String folder, String history, List<String> scripts) {
         return version;
     }
 
+    /** The scripts that upgrade tables of a version, as paths in the jar. */
+    List<String> after(int version, Dialect dialect) {
+        return IntStream.range(version, latest())
+                .mapToObj(index ->
+                        "dispatch/db/%s/%s/V%s__%s.sql".formatted(folder, dialect.name, index + 1, scripts.get(index)))
+                .toList();
+    }
+
     /**
-     * Runs the missing scripts in one transaction. Instances that do so at the same time wait for each other.
+     * Runs the missing scripts, in one transaction if the database can. Instances may do so at the same time.
      *
      * @param present tells the version of the tables, when no other instance can change it
      */
     public void upgrade(Database database, ToIntFunction<JdbcTemplate> present) {
+        database.requireExact();
         prepare(database);
+        Dialect dialect = database.dialect();
         database.write(jdbc -> {
-            database.dialect.lockSchema(jdbc);
-            jdbc.execute(CREATE_HISTORY.formatted(history, database.dialect.timestamp));
-            int recorded = version(database, jdbc);
-            for (int version = present.applyAsInt(jdbc) + 1; version <= latest(); version++) {
-                String name = scripts.get(version - 1);
-                String file = "V%s__%s.sql".formatted(version, name);
-                String path = String.join(
-                        "/", "dispatch/db", folder, database.dialect.name().toLowerCase(Locale.ROOT), file);
-                EncodedResource script = new EncodedResource(
-                        new ClassPathResource(path, Schema.class.getClassLoader()), StandardCharsets.UTF_8);
+            dialect.lockSchema(jdbc);
+            Optional<String> timestamp = dialect.historyTimestamp();
+            timestamp.ifPresent(type -> jdbc.execute(CREATE_HISTORY.formatted(history, type)));
+            int recorded = timestamp.isPresent() ? version(database, jdbc) : latest();
+            int version = present.applyAsInt(jdbc);
+            for (String path : after(version, dialect)) {
+                ClassPathResource file = new ClassPathResource(path, Schema.class.getClassLoader());
+                EncodedResource script = new EncodedResource(file, StandardCharsets.UTF_8);
                 jdbc.execute((ConnectionCallback<Connection>) connection -> {
                     ScriptUtils.executeSqlScript(connection, script);
                     return connection;
                 });
+                String description = scripts.get(version++).replace('_', ' ');
                 if (version > recorded) {
                     jdbc.update(
                             RECORD.formatted(history),
                             String.valueOf(version),
-                            name.replace('_', ' '),
-                            file,
+                            description,
+                            file.getFilename(),
                             checksum(script));
                 }
             }
@@ -92,7 +100,7 @@ public record Schema(String folder, String history, List<String> scripts) {
 
     private static void prepare(Database database) {
         database.query(jdbc -> {
-            database.dialect.prepare(jdbc, database.place);
+            database.dialect().prepare(jdbc);
             return jdbc;
         });
     }

@@ -20,15 +20,31 @@ public record Upsert(String table, String columns, int keys, String condition) {
         return List.of(columns.split(", "));
     }
 
-    /** The statement for the rows that {@code source} makes of a parameter for each column. */
-    String sql(String source, List<String> parameters) {
-        String key = String.join(", ", names().subList(0, keys));
-        String changes = names().stream()
-                .skip(keys)
-                .map("%1$s = excluded.%1$s"::formatted)
-                .collect(Collectors.joining(", "));
-        return """
-                INSERT INTO %s AS old (%s) %s (%s) ON CONFLICT (%s) DO UPDATE SET %s \
-                WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at AND %s""".formatted(table, columns, source, String.join(", ", parameters), key, changes, condition);
+    String key() {
+        return String.join(", ", names().subList(0, keys));
+    }
+
+    /** The columns outside the key. */
+    List<String> changed() {
+        return names().stream().skip(keys).toList();
+    }
+
+    String assignments() {
+        return join(changed(), "%1$s = excluded.%1$s", ", ");
+    }
+
+    /** When the row {@code excluded} replaces the row {@code old}. */
+    String replaces() {
+        return "excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at AND " + condition;
+    }
+
+    /** The statement of PostgreSQL and SQLite, for the rows that {@code source} makes of a parameter for each column. */
+    String onConflict(String source, List<String> parameters) {
+        return "INSERT INTO %s AS old (%s) %s (%s) ON CONFLICT (%s) DO UPDATE SET %s WHERE %s"
+                .formatted(table, columns, source, String.join(", ", parameters), key(), assignments(), replaces());
+    }
+
+    static String join(List<String> words, String format, String separator) {
+        return words.stream().map(format::formatted).collect(Collectors.joining(separator));
     }
 }

@@ -6,7 +6,6 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.StoreLocation;
-import java.sql.SQLException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -50,11 +49,8 @@ public final class WorkerStore {
         String cluster = properties.cluster().name();
         Optional<WorkerTable> table;
         if (application != null) {
-            DataSource source = application.getBeanProvider(DataSource.class).getIfUnique();
-            if (source == null) {
-                throw new StartRefusedException("dispatch.store.type=application needs one DataSource bean");
-            }
-            table = Optional.of(new WorkerTable(source, dialect(source), "The database of the application", cluster));
+            DataSource bean = ApplicationDatabase.dataSource(application, properties.store());
+            table = Optional.of(new WorkerTable(new ApplicationDatabase(bean), cluster));
         } else {
             table = StoreLocation.of(properties)
                     .map(location -> new WorkerTable(
@@ -63,9 +59,12 @@ public final class WorkerStore {
                             location.toString(),
                             cluster));
         }
+        if (!properties.store().initializeSchema()) {
+            table.ifPresent(WorkerTable::leaveSchemaAlone);
+        }
         return table.map(each -> {
             WorkerStore store = new WorkerStore(each, new StoreStatus(failures.meters()), failures.of("store"));
-            store.outbox = application == null ? null : new Outbox(each, each.dataSource);
+            store.outbox = each.application == null ? null : new Outbox(each, each.application);
             return store.opened();
         });
     }
@@ -78,23 +77,6 @@ public final class WorkerStore {
             stop();
             throw e;
         }
-    }
-
-    private static Dialect dialect(DataSource source) {
-        String product;
-        try (var connection = source.getConnection()) {
-            product = connection.getMetaData().getDatabaseProductName();
-        } catch (SQLException e) {
-            throw new StartRefusedException("dispatch.store.type=application: " + Dialect.message(e));
-        }
-        return switch (product) {
-            case "PostgreSQL" -> Dialect.POSTGRESQL;
-            case "SQLite" -> Dialect.SQLITE;
-            default ->
-                throw new StartRefusedException(
-                        "dispatch.store.type=application: workers can be kept in PostgreSQL or SQLite, not in "
-                                + product);
-        };
     }
 
     /** The states of up to 20 living workers of a kind; none if the database does not answer. Must be called before {@link #start}. */

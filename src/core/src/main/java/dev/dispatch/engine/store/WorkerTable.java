@@ -34,8 +34,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
 class WorkerTable extends Database implements StoreTable {
     private static final String NAME = "dispatch_workers";
-    private static final Schema SCHEMA =
-            new Schema("workers", "dispatch_history", List.of("workers", "schedules_and_exact_states"));
+    private static final List<String> TABLES = List.of(NAME, "dispatch_cluster", "dispatch_outbox");
     private static final long CLEANUP_MILLIS = 600_000;
 
     // The size of a batch, as far as the largest state allows
@@ -59,12 +58,8 @@ class WorkerTable extends Database implements StoreTable {
             3,
             "old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))");
 
-    /**
-     * The rows after a key, with a plan that walks the primary key. With any other condition, or with statistics that call the kind rare,
-     * PostgreSQL may sort all remaining rows for each page. The subquery hides the kind from these statistics.
-     */
-    private static final String PAGE =
-            UPSERT.select() + "WHERE (kind, roster, name) > ((SELECT ?), ?, ?) ORDER BY kind, roster, name LIMIT ";
+    /** Sorts before all names. To some databases, an empty text is null. */
+    private static final String BEFORE_NAMES = " ";
 
     private static final Comparator<WorkerSnapshot> AGE = Comparator.<WorkerSnapshot>comparingLong(
                     worker -> WorkerEntry.of(worker).version())
@@ -72,11 +67,15 @@ class WorkerTable extends Database implements StoreTable {
 
     private static final Logger log = LoggerFactory.getLogger(WorkerTable.class);
 
+    /** The bean of the application, if its database is the store. */
+    final @Nullable DataSource application;
+
     private final String cluster;
 
     /** The kinds of this application, until the table has been checked for others. */
     private @Nullable Set<String> expected;
 
+    private boolean initializesSchema = true;
     private boolean wasOpened;
     private long cleanedAt;
 
@@ -86,6 +85,18 @@ class WorkerTable extends Database implements StoreTable {
     WorkerTable(DataSource dataSource, Dialect dialect, String place, String cluster) {
         super(dataSource, dialect, place);
         this.cluster = cluster;
+        this.application = null;
+    }
+
+    WorkerTable(ApplicationDatabase database, String cluster) {
+        super(database.connections, database::dialect, ApplicationDatabase.PLACE, database.networkTimeout);
+        this.cluster = cluster;
+        this.application = database.bean;
+    }
+
+    /** Has {@link #open} refuse missing or outdated tables, instead of running scripts. */
+    void leaveSchemaAlone() {
+        initializesSchema = false;
     }
 
     @Override
@@ -98,27 +109,69 @@ class WorkerTable extends Database implements StoreTable {
         int version = query(this::version);
         if (version > 0 && !wasOpened) {
             requireSound(NAME); // not the tables of the application
+            requireExact();
         }
-
-        if (version < SCHEMA.latest()) {
-            SCHEMA.upgrade(this, this::version);
+        if (version < schema().latest()) {
+            upgrade(version);
         }
         checkOwner();
         wasOpened = true;
     }
 
-    /** Also 0 if somebody has dropped the table, and left its history. */
+    /** The first script has all tables, except in the databases that released versions know. */
+    private Schema schema() {
+        boolean isReleased = dialect() == Dialect.POSTGRESQL || dialect() == Dialect.SQLITE;
+        return new Schema(
+                "workers",
+                "dispatch_history",
+                isReleased ? List.of("workers", "schedules_and_exact_states") : List.of("workers"));
+    }
+
+    /** By the tables: a team that runs the scripts writes no history, and somebody may have dropped a table and left its history. */
     private int version(JdbcTemplate jdbc) {
+        Schema schema = schema();
         List<String> tables = tables(jdbc);
-        int version = tables.contains(SCHEMA.history()) ? SCHEMA.version(this, jdbc) : 0;
-        return tables.contains(NAME) ? version : 0;
+        if (tables.contains(schema.history())) {
+            schema.version(this, jdbc); // refuses a newer one
+        }
+        return !tables.contains(NAME) ? 0 : tables.containsAll(TABLES) ? schema.latest() : schema.latest() - 1;
+    }
+
+    private void upgrade(int version) {
+        String scripts = String.join(" and ", schema().after(version, dialect()));
+        String refusal = "%s has %s tables of Dispatch, and %s; run %s, which the jar of Dispatch contains";
+        String state = version == 0 ? "missing" : "outdated";
+        if (!initializesSchema) {
+            throw new StoreException(
+                    refusal.formatted(place, state, "dispatch.store.initialize-schema is false", scripts), true);
+        }
+        try {
+            schema().upgrade(this, this::version);
+        } catch (StoreException e) {
+            if (e.getCause() instanceof SQLException cause
+                    && Dialect.DENIED.equals(dialect().remedy(cause))) {
+                String reason = "this user may not create them (%s)".formatted(Dialect.message(cause));
+                throw new StoreException(refusal.formatted(place, state, reason, scripts), true, cause);
+            }
+            throw e;
+        }
+    }
+
+    private List<String> owners() {
+        return query(jdbc -> jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class));
     }
 
     /** Only warns: a renamed application keeps its workers, and tests with cluster names of their own may share a database. */
     private void checkOwner() {
-        List<String> owners = query(jdbc -> jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class));
+        List<String> owners = owners();
         if (owners.isEmpty()) {
-            write(jdbc -> jdbc.update("INSERT INTO dispatch_cluster VALUES (1, ?) ON CONFLICT DO NOTHING", cluster));
+            try {
+                write(jdbc -> jdbc.update("INSERT INTO dispatch_cluster VALUES (1, ?)", cluster));
+            } catch (StoreException e) {
+                if (owners().isEmpty()) { // else another instance was faster
+                    throw e;
+                }
+            }
         } else if (!wasOpened && !owners.contains(cluster)) {
             log.warn(
                     "{} belongs to the cluster {}, and dispatch.cluster.name is {}; if both run, each turn runs twice. "
@@ -172,8 +225,8 @@ class WorkerTable extends Database implements StoreTable {
     /** The states of some living workers of a kind. */
     List<byte[]> sample(String kind) {
         return query(jdbc -> jdbc.query(
-                "SELECT state, exact_state FROM dispatch_workers WHERE kind = ? AND ended_at IS NULL ORDER BY roster, name LIMIT "
-                        + SAMPLE_SIZE,
+                "SELECT state, exact_state FROM dispatch_workers WHERE kind = ? AND ended_at IS NULL ORDER BY roster, name"
+                        + dialect().limit(SAMPLE_SIZE),
                 (row, index) -> state(row),
                 kind));
     }
@@ -269,17 +322,18 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     /**
-     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
-     * page of other rosters after each of these.
+     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads less than a page of other
+     * rosters after each of these.
      */
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
         Map<RosterId, Set<String>> outbox = query(Outbox::names);
         NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>();
         rosters.forEach(id -> rest.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
-        String after = "";
+        String after = BEFORE_NAMES;
         while (!rest.isEmpty()) {
             int size = batchSize();
+            String kind = rest.firstKey().kind();
             List<Row> page = page(rest.firstKey(), after, size);
             for (Row row : page) {
                 Roster roster = rest.get(row.roster());
@@ -290,8 +344,9 @@ class WorkerTable extends Database implements StoreTable {
             Row last = page.size() < size ? null : page.get(size - 1);
             after = last != null && rest.containsKey(last.roster())
                     ? last.worker().name()
-                    : "";
-            Map<RosterId, WorkerRoster> complete = last == null ? rest : rest.headMap(last.roster());
+                    : BEFORE_NAMES;
+            Map<RosterId, WorkerRoster> complete =
+                    rest.headMap(last == null ? new RosterId(kind, Integer.MAX_VALUE) : last.roster());
             complete.forEach(
                     (id, roster) -> outbox.getOrDefault(id, Set.of()).forEach(name -> roster.awaitOutbox(name, now)));
             var unused = receiver.applyAsInt(new TreeMap<>(complete));
@@ -299,7 +354,7 @@ class WorkerTable extends Database implements StoreTable {
         }
     }
 
-    /** Reads the rows after a name. */
+    /** Reads the rows of a kind after a name. Databases sort kinds in different ways. */
     private List<Row> page(RosterId first, String after, int size) {
         List<Row> unqueryable = new ArrayList<>();
         RowMapper<Row> reader = (result, index) -> {
@@ -311,11 +366,19 @@ class WorkerTable extends Database implements StoreTable {
             }
             return row;
         };
-        List<Row> page = query(jdbc -> jdbc.query(PAGE + size, reader, first.kind(), first.key(), after));
+        String select = UPSERT.select() + "WHERE " + dialect().afterKey() + " ORDER BY kind, roster, name"
+                + dialect().limit(size);
+        List<Row> page = query(jdbc -> JdbcClient.create(jdbc)
+                .sql(select)
+                .params(Map.of("kind", first.kind(), "roster", first.key(), "name", after))
+                .query(reader)
+                .list());
         if (!unqueryable.isEmpty()) {
             makeQueryable(unqueryable);
         }
-        return page;
+        return page.stream()
+                .filter(row -> row.roster().kind().equals(first.kind()))
+                .toList();
     }
 
     /** Rewrites states that {@code jsonb} refuses, which an earlier version has saved, unless they have changed meanwhile. */
@@ -403,10 +466,8 @@ class WorkerTable extends Database implements StoreTable {
      * @param rosters have the same keys in each kind
      */
     boolean deleteEnded(Set<RosterId> rosters, long now) {
-
-        String delete = """
-                DELETE FROM dispatch_workers WHERE (kind, roster, name) IN (SELECT kind, roster, name FROM dispatch_workers \
-                WHERE kind IN (:kinds) AND roster IN (:keys) AND ended_at < :time LIMIT %d %s)""".formatted(MAX_DELETED, dialect.skipLocked);
+        String delete =
+                dialect().delete(UPSERT, "kind IN (:kinds) AND roster IN (:keys) AND ended_at < :time", MAX_DELETED);
         int deleted = cleanUp(jdbc -> JdbcClient.create(jdbc)
                 .sql(delete)
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))

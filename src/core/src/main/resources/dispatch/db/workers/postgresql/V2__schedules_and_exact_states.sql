@@ -1,13 +1,13 @@
 -- Each column is optional, so that a version that knows only V1 can still write
 
 -- A fingerprint of the worker's schedule; 0 if it is unknown
-ALTER TABLE dispatch_workers ADD COLUMN schedule BIGINT NOT NULL DEFAULT 0;
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS schedule BIGINT NOT NULL DEFAULT 0;
 -- The time that this schedule gave; null if it gave none, or if a turn has chosen next_turn_at
-ALTER TABLE dispatch_workers ADD COLUMN planned_at BIGINT;
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS planned_at BIGINT;
 -- Part of the id of a turn; changes when a caller changes the state
-ALTER TABLE dispatch_workers ADD COLUMN edit INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS edit INTEGER NOT NULL DEFAULT 0;
 -- The original, if state lacks characters or numbers that PostgreSQL's jsonb refuses
-ALTER TABLE dispatch_workers ADD COLUMN exact_state TEXT;
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS exact_state TEXT;
 
 -- The cluster that first used these tables. Another one is warned
 CREATE TABLE IF NOT EXISTS dispatch_cluster (

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -21,7 +22,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -30,25 +30,16 @@ class ApplicationPoolTests {
     @TempDir
     Path folder = Path.of("");
 
-    private String url(Dialect dialect) {
-        return dialect == Dialect.SQLITE
-                ? "jdbc:sqlite:" + folder.resolve("shop.db")
-                : PostgresqlServer.shared().createDatabase();
-    }
-
-    private static DataSource connect(String url) {
-        return new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
-    }
-
     private static void save(WorkerTable table) {
         table.save(Map.of(new RosterId("sites", 5), List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))));
     }
 
-    private static void openAndSave(DataSource source, Dialect dialect) {
-        WorkerTable table = new WorkerTable(source, dialect, "the store", "shop");
+    private static void openAndSave(DataSource source) {
+        WorkerTable table = new WorkerTable(new ApplicationDatabase(source), "shop");
         table.open();
         save(table);
         assertThat(table.kinds()).containsExactly("sites");
+        TestDatabase.close(table);
     }
 
     private static List<String> names(String url, String table) {
@@ -57,13 +48,13 @@ class ApplicationPoolTests {
 
     @ParameterizedTest
     @CsvSource({"SQLITE, false", "SQLITE, true", "POSTGRESQL, false", "POSTGRESQL, true"})
-    void oneConnectionWithoutAutoCommitIsEnough(Dialect dialect, boolean isLazy) {
-        String url = url(dialect);
+    void oneConnectionWithoutAutoCommitIsEnough(TestDatabase database, boolean isLazy) {
+        String url = database.create(folder);
         try (HikariDataSource pool = ItemApplication.pool(url)) {
             pool.setAutoCommit(false);
             pool.setMaximumPoolSize(1);
 
-            openAndSave(isLazy ? new LazyConnectionDataSourceProxy(pool) : pool, dialect);
+            openAndSave(isLazy ? new LazyConnectionDataSourceProxy(pool) : pool);
 
             assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
         }
@@ -71,13 +62,13 @@ class ApplicationPoolTests {
 
     /** Unlike HikariCP, some pools reset nothing. */
     @ParameterizedTest
-    @EnumSource(Dialect.class)
-    void connectionGoesBackAsItCame(Dialect dialect) throws SQLException {
-        try (Connection connection = connect(url(dialect)).getConnection()) {
+    @EnumSource
+    void connectionGoesBackAsItCame(TestDatabase database) throws SQLException {
+        try (Connection connection = connect(database.create(folder)).getConnection()) {
             connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
             connection.setAutoCommit(false);
 
-            openAndSave(new SingleConnectionDataSource(connection, true), dialect);
+            openAndSave(new SingleConnectionDataSource(connection, true));
 
             assertThat(connection.getAutoCommit()).isFalse();
             assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
@@ -86,7 +77,7 @@ class ApplicationPoolTests {
 
     @Test
     void tablesAreInTheSchemaOfThePoolAndPostgresqlWarnsOfNothing() {
-        String url = url(Dialect.POSTGRESQL);
+        String url = PostgresqlServer.shared().createDatabase();
         PostgresqlServer.execute(url, "CREATE SCHEMA shop");
         int logged = PostgresqlServer.shared().log().length();
         try (HikariDataSource pool = ItemApplication.pool(url)) {
@@ -94,7 +85,7 @@ class ApplicationPoolTests {
             pool.setMaximumPoolSize(1);
             pool.setSchema("shop");
 
-            openAndSave(pool, Dialect.POSTGRESQL);
+            openAndSave(pool);
 
             assertThat(new JdbcTemplate(pool).queryForObject("SHOW search_path", String.class))
                     .isEqualTo("shop");
@@ -105,13 +96,13 @@ class ApplicationPoolTests {
 
     @Test
     void saveWaitsForAnotherOneAlsoIfThePoolIsSerializable() throws SQLException {
-        String url = url(Dialect.POSTGRESQL);
+        String url = PostgresqlServer.shared().createDatabase();
         try (HikariDataSource pool = ItemApplication.pool(url);
                 Connection other = connect(url).getConnection();
                 Statement update = other.createStatement()) {
             pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
             pool.setMaximumPoolSize(2);
-            openAndSave(pool, Dialect.POSTGRESQL);
+            openAndSave(pool);
             other.setAutoCommit(false);
             update.execute("UPDATE dispatch_workers SET took_millis = 1");
 
@@ -128,17 +119,21 @@ class ApplicationPoolTests {
     }
 
     @ParameterizedTest
-    @EnumSource(Dialect.class)
-    void instancesCreateTheTablesAtTheSameTime(Dialect dialect) {
-        String url = url(dialect);
-        Runnable start = () -> openAndSave(connect(url), dialect);
+    @EnumSource
+    void instancesCreateTheTablesAtTheSameTime(TestDatabase database) {
+        String url = database.create(folder);
+        Runnable start = () -> openAndSave(connect(url));
 
         Stream.generate(() -> CompletableFuture.runAsync(start, new SimpleAsyncTaskExecutor()))
                 .limit(3)
                 .toList()
                 .forEach(CompletableFuture::join);
 
-        assertThat(new JdbcTemplate(connect(url)).queryForList("SELECT version FROM dispatch_history", String.class))
-                .doesNotHaveDuplicates();
+        assertThat(names(url, "dispatch_cluster")).containsExactly("shop");
+        if (database == TestDatabase.POSTGRESQL || database == TestDatabase.SQLITE) {
+            assertThat(new JdbcTemplate(connect(url))
+                            .queryForList("SELECT version FROM dispatch_history", String.class))
+                    .containsExactly("1", "2");
+        }
     }
 }

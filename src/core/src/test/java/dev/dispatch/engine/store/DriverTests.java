@@ -95,14 +95,12 @@ class DriverTests {
         "POSTGRESQL, dispatch.store.url=%s",
         "POSTGRESQL, dispatch.store.type=application"
     })
-    void ownDriverIsEnoughAndNoSystemPropertyChanges(Dialect dialect, String setting) throws Exception {
-        String url = dialect == Dialect.SQLITE
-                ? "jdbc:sqlite:" + folder.resolve("workers.db")
-                : PostgresqlServer.shared().createDatabase();
+    void ownDriverIsEnoughAndNoSystemPropertyChanges(TestDatabase database, String setting) throws Exception {
+        String url = database.create(folder);
         String zone = TimeZone.getDefault().getID();
         Map<Object, Object> before = Map.copyOf(System.getProperties());
 
-        assertThat(openWithout(dialect == Dialect.SQLITE ? "postgresql" : "sqlite", setting.formatted(url), url))
+        assertThat(openWithout(database == TestDatabase.SQLITE ? "postgresql" : "sqlite", setting.formatted(url), url))
                 .isEqualTo("opened");
 
         assertThat(System.getProperties()).isEqualTo(before).doesNotContainKey("org.sqlite.tmpdir");

@@ -6,28 +6,30 @@ import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.List;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Released versions know only V1, and open their store with Flyway. Upgrades and rollbacks must work. */
 @ParameterizedClass
-@EnumSource(Dialect.class)
+@FieldSource("RELEASED")
 class SchemaTests {
+    static final List<Dialect> RELEASED = List.of(Dialect.SQLITE, Dialect.POSTGRESQL);
+
     private final Dialect dialect;
     private final DataSource source;
     private final String scripts;
 
     SchemaTests(Dialect dialect) {
         this.dialect = dialect;
-        this.scripts = "dispatch/db/workers/" + dialect.name().toLowerCase(Locale.ROOT);
+        this.scripts = "dispatch/db/workers/" + dialect.name;
         this.source = new DriverManagerDataSource(
                 dialect == Dialect.SQLITE
                         ? "jdbc:sqlite:" + folder.resolve(System.nanoTime() + ".db")

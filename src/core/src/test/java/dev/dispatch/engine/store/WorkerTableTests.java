@@ -2,11 +2,11 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -22,49 +22,68 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** On SQLite and on a real PostgreSQL. */
+/** The contract of the table, which each database keeps. {@link ApplicationPoolTests} has the rest. */
 @ParameterizedClass
-@EnumSource(Dialect.class)
+@CsvSource({
+    "POSTGRESQL,",
+    "MYSQL,",
+    "MARIADB,",
+    "SQLITE,",
+    "H2,",
+    "H2, ;MODE=PostgreSQL;DATABASE_TO_LOWER=TRUE",
+    "H2, ;MODE=MySQL;DATABASE_TO_UPPER=FALSE;IGNORECASE=TRUE",
+    "H2, ;MODE=Oracle"
+})
 class WorkerTableTests {
     private static final long NOW = 1_764_300_000_123L;
     private static final RosterId SITES = new RosterId("sites", 5);
 
-    @Parameter
-    Dialect dialect = Dialect.SQLITE;
+    /** The tests of a database share its tables. */
+    private static final Map<String, String> URLS = new HashMap<>();
 
     @TempDir
-    Path folder = Path.of("");
+    static Path folder = Path.of("");
 
-    private Connections pool = Connections.postgresql("jdbc:postgresql:unused", null, null);
-    private WorkerTable table = new WorkerTable(pool, dialect, "", "");
+    private final TestDatabase database;
+    private final DataSource pool;
+    private final HikariDataSource application;
+    private final WorkerTable table;
+
+    WorkerTableTests(TestDatabase database, @Nullable String memoryOptions) {
+        String url = URLS.computeIfAbsent(
+                database + " " + memoryOptions,
+                key -> memoryOptions == null
+                        ? database.create(folder)
+                        : "jdbc:h2:mem:" + UUID.randomUUID() + memoryOptions);
+        this.database = database;
+        this.pool = TestDatabase.connect(url);
+        this.application = ItemApplication.pool(url);
+        this.table = new WorkerTable(new ApplicationDatabase(application), "shop");
+    }
 
     @BeforeEach
     void open() {
-        pool = dialect == Dialect.SQLITE
-                ? Connections.sqlite(folder.resolve("data/workers.db"))
-                : Connections.postgresql(
-                        PostgresqlServer.shared().createDatabase(), PostgresqlServer.USER, PostgresqlServer.PASSWORD);
-        table = new WorkerTable(pool, dialect, "the store", "shop");
-        new JdbcTemplate(pool).execute("CREATE TABLE invoices (id INTEGER)"); // of the application
         table.open();
-        table.open();
+        new JdbcTemplate(pool).execute("DELETE FROM dispatch_workers");
     }
 
     @AfterEach
     void close() {
-        pool.close();
+        TestDatabase.close(table);
+        application.close();
     }
 
     static WorkerSnapshot worker(
@@ -221,21 +240,22 @@ class WorkerTableTests {
         assertThat(table.deleteEnded(Set.of(SITES), NOW)).isFalse();
 
         assertThat(new JdbcTemplate(pool)
-                        .queryForList("SELECT kind || roster || name FROM dispatch_workers", String.class))
+                        .queryForList("SELECT concat(kind, roster, name) FROM dispatch_workers", String.class))
                 .containsExactlyInAnyOrder("sites5Recent", "sites6Old", "mails5Old");
     }
 
     /** The other instance could be waiting for a row that the deletion has locked. */
     @Test
     void deletionDoesNotWaitForARowThatAnotherInstanceSaves() throws SQLException {
-        if (dialect == Dialect.SQLITE) {
-            return; // has one writer at a time
+        if (database == TestDatabase.SQLITE || database == TestDatabase.H2) {
+            return; // SQLite has one writer at a time, and H2 waits for two seconds at most
         }
         save(worker("Ada", 1, "1", null, NOW - 4_000_000), worker("Bob", 1, "1", null, NOW - 4_000_000));
         try (Connection other = pool.getConnection();
                 Statement enlist = other.createStatement()) {
             other.setAutoCommit(false);
-            enlist.execute("UPDATE dispatch_workers SET ended_at = NULL WHERE name = 'Ada'");
+            enlist.execute(
+                    "UPDATE dispatch_workers SET ended_at = NULL WHERE kind = 'sites' AND roster = 5 AND name = 'Ada'");
             table.deleteEnded(Set.of(SITES), NOW);
             other.commit();
         }
@@ -264,13 +284,22 @@ class WorkerTableTests {
         assertThat(Objects.requireNonNull(task.failure()).message()).startsWith("no\uFFFDanswer ");
     }
 
-    /** The names of the devices for which the SQL of the guide finds the address. SQLite has no casts to jsonb. */
+    /** The names of the devices for which the SQL of the guide finds the address. H2 has no functions that read JSON. */
     private List<String> queryAsInTheGuide() throws IOException {
+        if (database == TestDatabase.H2) {
+            return new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class);
+        }
         String guide = Files.readString(Path.of("docs/store.md"));
         String sql = guide.split("```sql\n", -1)[1].split("```", -1)[0].replace("'devices'", "'sites'");
         return new JdbcTemplate(pool)
                 .query(
-                        dialect == Dialect.SQLITE ? sql.replace("::jsonb", "") : sql,
+                        database == TestDatabase.POSTGRESQL
+                                ? sql
+                                : sql.replace(
+                                        "state::jsonb ->> 'address'",
+                                        database == TestDatabase.SQLITE
+                                                ? "state ->> 'address'"
+                                                : "json_value(state, '$.address')"),
                         (row, index) -> "10.0.0.1".equals(row.getString(2)) ? row.getString(1) : "");
     }
 
@@ -318,7 +347,11 @@ class WorkerTableTests {
                 .mapToObj(place -> worker("w" + place, 1, device(values.get(place)), null, 0))
                 .toArray(WorkerSnapshot[]::new));
 
-        assertThat(queryAsInTheGuide()).hasSameSizeAs(values).doesNotContain("");
+        // MySQL's functions return null for JSON with a number beyond a double, as the first of these has
+        assertThat(queryAsInTheGuide())
+                .hasSameSizeAs(values)
+                .filteredOn(String::isEmpty)
+                .hasSize(database == TestDatabase.MYSQL ? 1 : 0);
         assertThat(load(SITES).living())
                 .hasSameSizeAs(values)
                 .allSatisfy(worker -> assertThat(WorkerEntry.of(worker).state())

@@ -1,0 +1,80 @@
+package dev.dispatch.engine.store;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** H2 2, in standard SQL, which all its compatibility modes accept. */
+final class H2Dialect extends Dialect {
+    H2Dialect() {
+        super("h2");
+    }
+
+    @Override
+    void beginWrite(JdbcTemplate jdbc) {
+        jdbc.execute("BEGIN");
+    }
+
+    @Override
+    String selectTables() {
+        return "SELECT LOWER(TABLE_NAME) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = CURRENT_SCHEMA";
+    }
+
+    @Override
+    String limit(int rows) {
+        return " FETCH FIRST " + rows + " ROWS ONLY";
+    }
+
+    @Override
+    String delete(Upsert table, String condition, int rows) {
+        return "DELETE FROM " + table.table() + " WHERE " + condition + limit(rows);
+    }
+
+    @Override
+    void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+        String merge = """
+                MERGE INTO %1$s old USING (VALUES (%3$s)) excluded (%2$s) ON %4$s WHEN MATCHED AND (%5$s) THEN UPDATE SET %6$s \
+                WHEN NOT MATCHED THEN INSERT (%2$s) VALUES (%7$s)""".formatted(
+                        table.table(),
+                        table.columns(),
+                        Upsert.join(types(table, rows, "VARCHAR_CASESENSITIVE", "BIGINT"), "CAST(? AS %s)", ", "),
+                        Upsert.join(table.names().subList(0, table.keys()), "old.%1$s = excluded.%1$s", " AND "),
+                        table.replaces(),
+                        table.assignments(),
+                        Upsert.join(table.names(), "excluded.%s", ", "));
+        batch(jdbc, merge, rows);
+    }
+
+    /** A collation holds for all columns of a database. */
+    @Override
+    Optional<String> inexactness(JdbcTemplate jdbc) {
+        return jdbc
+                .queryForList(
+                        "SELECT SETTING_VALUE FROM INFORMATION_SCHEMA.SETTINGS WHERE SETTING_NAME = 'COLLATION' AND SETTING_VALUE <> 'OFF'",
+                        String.class)
+                .stream()
+                .findFirst()
+                .map(
+                        "has the collation %s, to which different names can be equal; create the database without one"
+                                ::formatted);
+    }
+
+    /** A wrong value, a constraint or a trigger. */
+    @Override
+    boolean rejectsRow(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).matches("2[23].*|90044");
+    }
+
+    @Override
+    @Nullable
+    String remedy(SQLException failure) {
+        return switch (failure.getErrorCode()) {
+            case 90040, 90096 -> DENIED;
+            case 90030 -> DAMAGED;
+            case 90097 -> NOT_WRITABLE;
+            default -> null;
+        };
+    }
+}

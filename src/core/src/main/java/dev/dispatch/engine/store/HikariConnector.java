@@ -1,0 +1,129 @@
+package dev.dispatch.engine.store;
+
+import com.zaxxer.hikari.HikariCredentialsProvider;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import com.zaxxer.hikari.util.DriverDataSource;
+import com.zaxxer.hikari.util.PropertyElf;
+import com.zaxxer.hikari.util.UtilityElf;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.springframework.jdbc.support.JdbcUtils;
+
+/**
+ * Makes connections as a pool of HikariCP does, but outside it. Reads the configuration each time, as credentials can rotate. A second pool
+ * would add threads and log lines, and set the login timeout of the whole JVM.
+ */
+record HikariConnector(HikariDataSource pool) {
+    /** Each connection to such a URL has a database of its own. */
+    private static final Pattern PRIVATE =
+            Pattern.compile("jdbc:sqlite:(|:memory:.*|file::memory:.*|.*mode=memory.*)|jdbc:h2:mem:(;.*)?");
+
+    /** Empty for another pool. Looks through decorators, such as those that trace statements. */
+    static Optional<HikariConnector> of(DataSource source) {
+        try {
+            return source.isWrapperFor(HikariDataSource.class)
+                    ? Optional.of(new HikariConnector(source.unwrap(HikariDataSource.class)))
+                    : Optional.empty();
+        } catch (SQLException | UnsupportedOperationException e) {
+            return Optional.empty(); // as some pools answer that they wrap nothing
+        }
+    }
+
+    /** An application gives SQLite a pool of one because its transactions would fail beside those of another connection. */
+    boolean allowsAnotherConnection() {
+        String url = pool.getJdbcUrl();
+        boolean isSingle = pool.getMaximumPoolSize() == 1;
+        return url == null
+                ? !isSingle && (pool.getDataSource() != null || pool.getDataSourceClassName() != null)
+                : !PRIVATE.matcher(url).matches() && !(isSingle && url.startsWith("jdbc:sqlite:"));
+    }
+
+    /** Waits no longer than the pool would. A driver can wait for ever for a server that has accepted the connection. */
+    Connection connect() throws SQLException {
+        CompletableFuture<Connection> attempt = new CompletableFuture<>();
+        Thread thread = new Thread(() -> connect(attempt), "worker-store-connect");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return attempt.orTimeout(pool.getConnectionTimeout(), TimeUnit.MILLISECONDS)
+                    .get();
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            if (cause instanceof SQLException failure) {
+                throw failure;
+            }
+            throw new SQLTransientConnectionException(
+                    cause instanceof TimeoutException
+                            ? "no answer within " + pool.getConnectionTimeout() + " ms"
+                            : String.valueOf(cause),
+                    cause);
+        } catch (InterruptedException e) {
+            if (!attempt.cancel(false) && !attempt.isCompletedExceptionally()) {
+                JdbcUtils.closeConnection(attempt.join());
+            }
+            Thread.currentThread().interrupt();
+            throw new SQLTransientConnectionException("interrupted", e);
+        }
+    }
+
+    private void connect(CompletableFuture<Connection> attempt) {
+        Connection connection = null;
+        try {
+            HikariCredentialsProvider provider = pool.getCredentialsProvider();
+            Credentials login = provider == null ? pool.getCredentials() : provider.getCredentials();
+            DataSource driver = driver(login);
+            connection = login.getUsername() == null
+                    ? driver.getConnection()
+                    : driver.getConnection(login.getUsername(), login.getPassword());
+            configure(connection);
+            if (attempt.complete(connection)) {
+                return;
+            }
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            attempt.completeExceptionally(e);
+        }
+        JdbcUtils.closeConnection(connection);
+    }
+
+    private DataSource driver(Credentials login) {
+        if (pool.getDataSource() != null) {
+            return pool.getDataSource();
+        }
+        if (pool.getDataSourceClassName() != null) {
+            DataSource driver = UtilityElf.createInstance(pool.getDataSourceClassName(), DataSource.class);
+            PropertyElf.setTargetFromProperties(driver, pool.getDataSourceProperties());
+            return driver;
+        }
+        return new DriverDataSource(
+                pool.getJdbcUrl(),
+                pool.getDriverClassName(),
+                pool.getDataSourceProperties(),
+                login.getUsername(),
+                login.getPassword());
+    }
+
+    private void configure(Connection connection) throws SQLException {
+        connection.setAutoCommit(true);
+        if (pool.getCatalog() != null) {
+            connection.setCatalog(pool.getCatalog());
+        }
+        if (pool.getSchema() != null) {
+            connection.setSchema(pool.getSchema());
+        }
+        if (pool.getConnectionInitSql() != null) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(pool.getConnectionInitSql());
+            }
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.dispatch.engine.store;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** MySQL 8.0.19 and later, by its own driver or that of MariaDB. */
+class MysqlDialect extends Dialect {
+    /** Of one statement, unless a single row is larger. With {@link #VALUE_BYTES}, it stays below the limit of 65,535 parameters. */
+    private static final int STATEMENT_BYTES = 1 << 20;
+
+    /** Enough for a number, or for the quotes of a text, with a separator. */
+    private static final int VALUE_BYTES = 24;
+
+    /** These columns decide whether a row is replaced. Once the condition is true, it stays true while they change in this order. */
+    private static final List<String> ASSIGNED_LAST = List.of("turn", "version", "ended_at", "enlisted_at");
+
+    MysqlDialect(String name) {
+        super(name);
+    }
+
+    /** At the default level, locks on gaps would hold up the inserts of other instances and of the application. */
+    @Override
+    void beginWrite(JdbcTemplate jdbc) {
+        jdbc.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+        jdbc.execute("START TRANSACTION");
+    }
+
+    @Override
+    String selectTables() {
+        return "SELECT table_name FROM information_schema.tables WHERE table_schema = database()";
+    }
+
+    /** Leaves out the rows of other transactions, so that it cannot deadlock. */
+    @Override
+    String delete(Upsert table, String condition, int rows) {
+        return """
+                DELETE target FROM (SELECT %2$s FROM %1$s WHERE %3$s LIMIT %4$s FOR UPDATE SKIP LOCKED) AS chosen \
+                STRAIGHT_JOIN %1$s AS target USING (%2$s)""".formatted(table.table(), table.key(), condition, rows);
+    }
+
+    /** By statements of many rows, as the drivers may send a batch row by row. */
+    @Override
+    void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+        String start = "INSERT INTO %s (%s) VALUES ".formatted(table.table(), table.columns());
+        String end = onDuplicateKey(assignments(table));
+        String values = "(" + String.join(",", Collections.nCopies(table.names().size(), "?")) + ")";
+        // A larger statement would end the connection
+        long packet = Objects.requireNonNull(jdbc.queryForObject("SELECT @@max_allowed_packet", Long.class));
+        long room = packet - start.length() - end.length();
+        long[] sizes = rows.stream().mapToLong(MysqlDialect::bytes).toArray();
+        for (int from = 0, to = 0; from < rows.size(); from = to) {
+            long size = sizes[to++];
+            if (size > room) {
+                String reason = "its row of %s bytes does not fit into max_allowed_packet=%s".formatted(size, packet);
+                throw new DataIntegrityViolationException(reason, new SQLDataException(reason, "22001"));
+            }
+            while (to < rows.size() && size + sizes[to] <= Math.min(room, STATEMENT_BYTES)) {
+                size += sizes[to++];
+            }
+            jdbc.update(
+                    start + String.join(",", Collections.nCopies(to - from, values)) + end,
+                    rows.subList(from, to).stream().flatMap(Arrays::stream).toArray());
+        }
+    }
+
+    /** Each assignment sees those before it, and there is no condition for all. */
+    private static String assignments(Upsert table) {
+        return table.changed().stream()
+                .sorted(Comparator.comparingInt(ASSIGNED_LAST::indexOf))
+                .map(column -> "%1$s = IF(%2$s, excluded.%1$s, old.%1$s)".formatted(column, table.replaces()))
+                .collect(Collectors.joining(", "))
+                .replace("old.", table.table() + ".");
+    }
+
+    /** Ends an insert with assignments that call the new row {@code excluded}. */
+    String onDuplicateKey(String assignments) {
+        return " AS excluded ON DUPLICATE KEY UPDATE " + assignments;
+    }
+
+    /** The most that a row takes in a statement, in UTF-8 and with escapes. */
+    private static long bytes(@Nullable Object[] row) {
+        long bytes = (long) VALUE_BYTES * row.length;
+        for (Object value : row) {
+            if (value instanceof String text) {
+                bytes += text.getBytes(StandardCharsets.UTF_8).length
+                        + text.chars()
+                                .filter(each -> each < ' ' || each == '"' || each == '\'' || each == '\\')
+                                .count();
+            }
+        }
+        return bytes;
+    }
+
+    @Override
+    Optional<String> inexactness(JdbcTemplate jdbc) {
+        String emoji = Character.toString(0x1F9B8);
+        return emoji.equals(jdbc.queryForObject("SELECT CONVERT(? USING utf8mb4)", String.class, emoji))
+                ? Optional.empty()
+                : Optional.of("has connections whose character set lacks characters of names; connect with utf8mb4");
+    }
+
+    /** A wrong value, a constraint or a trigger. The codes are those with other states: a wrong character, a signal, a check. */
+    @Override
+    boolean rejectsRow(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).matches("2[23].*")
+                || Set.of(1366, 1644, 3819).contains(failure.getErrorCode());
+    }
+
+    @Override
+    @Nullable
+    String remedy(SQLException failure) {
+        return switch (failure.getErrorCode()) {
+            case 1044, 1142, 1143 -> DENIED;
+            case 1046 -> "%s has no schema (%s); name one in its URL";
+            case 1021, 1114 -> DISK_FULL;
+            case 1064, 1273 ->
+                "%s does not understand a statement (%s); Dispatch needs MySQL 8.0.19 or MariaDB 10.6, or later";
+            default -> null;
+        };
+    }
+}

@@ -1,0 +1,94 @@
+package dev.dispatch.engine.store;
+
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** SQLite 3.37 and later. */
+final class SqliteDialect extends Dialect {
+    SqliteDialect() {
+        super("sqlite");
+    }
+
+    /** Locks the file at once, so that a transaction never fails halfway because another instance writes. */
+    @Override
+    void beginWrite(JdbcTemplate jdbc) {
+        jdbc.execute("BEGIN IMMEDIATE");
+    }
+
+    @Override
+    String selectTables() {
+        return "SELECT name FROM sqlite_master WHERE type = 'table'";
+    }
+
+    @Override
+    String afterKey() {
+        return "(kind, roster, name) > (:kind, :roster, :name)";
+    }
+
+    @Override
+    String delete(Upsert table, String condition, int rows) {
+        return "DELETE FROM %1$s WHERE (%2$s) IN (SELECT %2$s FROM %1$s WHERE %3$s LIMIT %4$s)"
+                .formatted(table.table(), table.key(), condition, rows);
+    }
+
+    @Override
+    void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+        batch(jdbc, table.onConflict("VALUES", Collections.nCopies(table.names().size(), "?")), rows);
+    }
+
+    @Override
+    Optional<String> historyTimestamp() {
+        return Optional.of("TEXT DEFAULT (strftime('%Y-%m-%d %H:%M:%f', 'now'))");
+    }
+
+    /** Readers and a writer do not wait for each other in this mode. The file keeps it. */
+    @Override
+    void prepare(JdbcTemplate jdbc) {
+        try {
+            jdbc.execute("PRAGMA journal_mode = WAL");
+        } catch (DataAccessException e) {
+            // SQLite does not wait for another instance that is making the same change
+            if (!(e.getCause() instanceof SQLException cause && LOCKED.equals(remedy(cause)))) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    Optional<String> defect(JdbcTemplate jdbc, @Nullable String table) {
+        return jdbc.queryForList("PRAGMA quick_check(%s)".formatted(table == null ? "1" : table), String.class).stream()
+                .filter(result -> !result.equals("ok"))
+                .map(Dialect::line)
+                .findFirst();
+    }
+
+    @Override
+    boolean rejectsRow(SQLException failure) {
+        return Set.of(1, 18, 19, 20).contains(code(failure)); // ERROR, TOOBIG, CONSTRAINT, MISMATCH
+    }
+
+    @Override
+    @Nullable
+    String remedy(SQLException failure) {
+        return switch (code(failure)) {
+            case 26 -> "%s is no SQLite database; move it away or set dispatch.store.file";
+            case 11 -> DAMAGED;
+            case 13 -> DISK_FULL;
+            case 3, 8, 14, 23 -> NOT_WRITABLE;
+            case 10 -> "%s cannot be read or written (%s); check its disk";
+            case 5, 6 -> LOCKED;
+            default -> null;
+        };
+    }
+
+    /** The upper bits have details. */
+    private static int code(SQLException failure) {
+        return failure.getErrorCode() & 0xFF;
+    }
+}

@@ -1,0 +1,48 @@
+-- The collation tells apart names that differ in case, accents or trailing blanks
+-- The script can run again after an interruption. Times are milliseconds since 1970 in UTC
+
+-- The latest worker of each name
+CREATE TABLE IF NOT EXISTS dispatch_workers (
+    kind VARCHAR(512) NOT NULL,
+    roster INTEGER NOT NULL,
+    name VARCHAR(128) NOT NULL,
+    state LONGTEXT NOT NULL, -- JSON
+    enlisted_at BIGINT NOT NULL,
+    turn INTEGER NOT NULL,
+    next_turn_at BIGINT,
+    last_turn_at BIGINT,
+    took_millis INTEGER NOT NULL,
+    version BIGINT NOT NULL,
+    paused INTEGER NOT NULL,
+    failures INTEGER NOT NULL,
+    failed_turn_at BIGINT,
+    failing_since BIGINT,
+    failed_at BIGINT,
+    failure LONGTEXT,
+    ended_at BIGINT,
+    schedule BIGINT DEFAULT 0 NOT NULL, -- a fingerprint; 0 if it is unknown
+    planned_at BIGINT, -- the time that this schedule gave
+    edit INTEGER DEFAULT 0 NOT NULL, -- part of the id of a turn
+    exact_state LONGTEXT, -- the original, if state has substitutes for characters or numbers
+    PRIMARY KEY (kind, roster, name)
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;
+
+-- The cluster that first used these tables. Another one is warned
+CREATE TABLE IF NOT EXISTS dispatch_cluster (
+    id INTEGER NOT NULL PRIMARY KEY CHECK (id = 1),
+    name LONGTEXT NOT NULL
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;
+
+-- Changes that transactions of the application have committed. A row is deleted when dispatch_workers has its effect
+CREATE TABLE IF NOT EXISTS dispatch_outbox (
+    id BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY,
+    kind VARCHAR(512) NOT NULL,
+    roster INTEGER NOT NULL,
+    name VARCHAR(128) NOT NULL,
+    operation VARCHAR(16) NOT NULL, -- ENLIST, PUT, RUN or TERMINATE
+    created_at BIGINT NOT NULL,
+    state LONGTEXT, -- JSON
+    next_turn_at BIGINT NOT NULL, -- of a new worker
+    schedule BIGINT NOT NULL,
+    trace LONGTEXT
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;

@@ -1,0 +1,43 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.testing.MysqlServer;
+import dev.dispatch.testing.PostgresqlServer;
+import java.nio.file.Path;
+import java.util.function.Function;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** The databases in which an application can keep its workers. All accept the user of {@link PostgresqlServer}. */
+enum TestDatabase {
+    POSTGRESQL("postgresql", folder -> PostgresqlServer.shared().createDatabase()),
+    MYSQL("mysql", folder -> MysqlServer.mysql().createDatabase()),
+    MARIADB("mariadb", folder -> MysqlServer.mariadb().createDatabase()),
+    H2("h2", folder -> "jdbc:h2:" + folder.resolve("shop" + System.nanoTime())),
+    SQLITE("sqlite", folder -> "jdbc:sqlite:" + folder.resolve(System.nanoTime() + ".db"));
+
+    /** The folder of its scripts. */
+    final String scripts;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final Function<Path, String> creator;
+
+    TestDatabase(String scripts, Function<Path, String> creator) {
+        this.scripts = "dispatch/db/workers/" + scripts;
+        this.creator = creator;
+    }
+
+    /** Creates an empty database, in the folder unless a server has it, and returns its URL. */
+    String create(Path folder) {
+        return creator.apply(folder);
+    }
+
+    static DriverManagerDataSource connect(String url) {
+        return new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+    }
+
+    /** Ends the connection that a table has beside the pool. */
+    static void close(WorkerTable table) {
+        if (table.dataSource instanceof Connections own) {
+            own.close();
+        }
+    }
+}

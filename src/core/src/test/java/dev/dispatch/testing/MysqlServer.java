@@ -1,0 +1,148 @@
+package dev.dispatch.testing;
+
+import static dev.dispatch.testing.PostgresqlServer.PASSWORD;
+import static dev.dispatch.testing.PostgresqlServer.USER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.springframework.test.util.TestSocketUtils;
+import org.springframework.util.FileSystemUtils;
+import org.springframework.util.function.ThrowingFunction;
+import org.springframework.util.function.ThrowingSupplier;
+
+/**
+ * A real MySQL or MariaDB as a process on loopback, in a temporary folder. The first test that needs one starts it; it ends with the JVM. It
+ * has the user and the password of {@link PostgresqlServer}, and the defaults of its maker for character sets and packets.
+ */
+public final class MysqlServer {
+    private static final Path MYSQL = Path.of("/usr/local/lib/mysql/bin/mysqld");
+    private static final Path MARIADB = Path.of("/usr/sbin/mariadbd");
+    private static final Map<Path, MysqlServer> SHARED = new ConcurrentHashMap<>();
+    private static final AtomicInteger DATABASES = new AtomicInteger();
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final Path program;
+    private final Path folder = Files.createTempDirectory("mysql");
+    private final int port = TestSocketUtils.findAvailableTcpPort();
+    private Process process;
+
+    private MysqlServer(Path program) throws IOException {
+        this.program = program;
+        Files.writeString(folder.resolve("init.sql"), """
+                CREATE USER IF NOT EXISTS %1$s@'127.0.0.1' IDENTIFIED BY '%2$s';
+                GRANT ALL ON *.* TO %1$s@'127.0.0.1' WITH GRANT OPTION;
+                """.formatted(USER, PASSWORD));
+        process = isMysql()
+                ? launch(program, "--initialize-insecure")
+                : launch(Path.of("/usr/bin/mariadb-install-db"), "--skip-test-db");
+        Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
+        assertThat(process.onExit().join().exitValue()).as(this::log).isZero();
+        start();
+    }
+
+    /** The MySQL of this JVM. Tests are skipped if it is not installed. */
+    public static MysqlServer mysql() {
+        return shared(MYSQL, "needs conda-forge's package mysql-server in /usr/local/lib/mysql");
+    }
+
+    /** The MariaDB of this JVM. Tests are skipped if it is not installed. */
+    public static MysqlServer mariadb() {
+        return shared(MARIADB, "needs Debian's packages mariadb-server-core and mariadb-client-core");
+    }
+
+    private static MysqlServer shared(Path program, String need) {
+        assumeTrue(Files.exists(program), need);
+        return SHARED.computeIfAbsent(program, ThrowingFunction.of(MysqlServer::new));
+    }
+
+    /** Creates an empty database and returns its URL, which has parameters. */
+    public String createDatabase() {
+        String name = "test" + DATABASES.incrementAndGet();
+        PostgresqlServer.execute(url(""), "CREATE DATABASE " + name);
+        return url(name);
+    }
+
+    public String url(String database) {
+        return "jdbc:%s://127.0.0.1:%d/%s?allowPublicKeyRetrieval=true"
+                .formatted(isMysql() ? "mysql" : "mariadb", port, database);
+    }
+
+    /** Starts it, or continues it after {@link #freeze}. */
+    public void start() {
+        if (process.isAlive()) {
+            signal("CONT");
+            return;
+        }
+        List<String> options = new ArrayList<>(List.of(
+                "--bind-address=127.0.0.1",
+                "--port=" + port,
+                "--socket=" + folder.resolve("socket"),
+                "--init-file=" + folder.resolve("init.sql"),
+                "--skip-name-resolve",
+                "--skip-log-bin",
+                "--performance-schema=OFF"));
+        if (isMysql()) {
+            options.addAll(List.of("--mysqlx=OFF", "--tls-version="));
+        }
+        process = launch(program, options.toArray(String[]::new));
+        await().atMost(TIMEOUT)
+                .failFast(() -> assertThat(process.isAlive()).as(this::log).isTrue())
+                .ignoreExceptions()
+                .untilAsserted(() -> PostgresqlServer.execute(url(""), "SELECT 1"));
+    }
+
+    /** Ends it as a crash would. It loses no commit. */
+    public void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Its connections stay open, and nothing answers. */
+    public void freeze() {
+        signal("STOP");
+    }
+
+    private void signal(String signal) {
+        Process kill = ThrowingSupplier.of(new ProcessBuilder("kill", "-" + signal, "" + process.pid())::start)
+                .get();
+        assertThat(kill.onExit().join().exitValue()).isZero();
+    }
+
+    private boolean isMysql() {
+        return program.equals(MYSQL);
+    }
+
+    private Process launch(Path executable, String... options) {
+        List<String> command = new ArrayList<>(List.of(
+                executable.toString(),
+                "--no-defaults",
+                "--user=" + System.getProperty("user.name"),
+                "--datadir=" + folder.resolve("data"),
+                "--innodb-flush-log-at-trx-commit=2",
+                "--innodb-use-native-aio=OFF"));
+        command.addAll(List.of(options));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile());
+        return ThrowingSupplier.of(builder::start).get();
+    }
+
+    private String log() {
+        return contentOf(folder.resolve("log").toFile());
+    }
+
+    private void delete() {
+        kill();
+        FileSystemUtils.deleteRecursively(folder.toFile());
+    }
+}
