@@ -36,7 +36,7 @@ public abstract class Database {
     final DataSource dataSource;
     private final Supplier<Dialect> dialect;
 
-    /** For connections that have none; zero leaves them so. */
+    /** How long the store and a server wait for each other; zero leaves that to the connections. */
     private final Duration networkTimeout;
 
     /** Does not connect. */
@@ -60,32 +60,35 @@ public abstract class Database {
     protected abstract boolean replaces(WorkerSnapshot old, WorkerSnapshot next);
 
     public <T> T read(Function<JdbcTemplate, T> statements) {
-        return run(jdbc -> jdbc.execute("BEGIN"), statements);
+        return run(jdbc -> jdbc.execute("BEGIN"), statements, jdbc -> {});
     }
 
     public <T> T write(Function<JdbcTemplate, T> statements) {
-        return run(dialect()::beginWrite, statements);
+        return run(jdbc -> dialect().beginWrite(jdbc, networkTimeout), statements, dialect()::endWrite);
     }
 
     /**
      * Not by {@code setAutoCommit}: then SQLite's driver begins the next transaction with each commit, and other instances could not write
      * until the connection is back in the pool.
      */
-    private <T> T run(Consumer<JdbcTemplate> begin, Function<JdbcTemplate, T> statements) {
+    private <T> T run(Consumer<JdbcTemplate> begin, Function<JdbcTemplate, T> statements, Consumer<JdbcTemplate> end) {
         return query(jdbc -> {
-            begin.accept(jdbc);
+            T result;
             try {
-                T result = statements.apply(jdbc);
+                begin.accept(jdbc);
+                result = statements.apply(jdbc);
                 jdbc.execute("COMMIT");
-                return result;
             } catch (Throwable failure) {
                 try {
                     jdbc.execute("ROLLBACK");
+                    end.accept(jdbc);
                 } catch (RuntimeException e) {
                     failure.addSuppressed(e);
                 }
                 throw failure;
             }
+            end.accept(jdbc);
+            return result;
         });
     }
 

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.time.Duration;
 import dev.dispatch.engine.settings.Terms;
 import java.sql.SQLException;
 import java.util.List;
@@ -34,8 +35,15 @@ public abstract class Dialect {
         this.name = name;
     }
 
-    /** Begins a transaction that writes, on a connection with auto-commit. */
-    abstract void beginWrite(JdbcTemplate jdbc);
+    /**
+     * Begins a transaction that writes, on a connection with auto-commit.
+     *
+     * @param silence after which a server ends the transaction, or the locks of a dead connection would stay for hours; zero for never
+     */
+    abstract void beginWrite(JdbcTemplate jdbc, Duration silence);
+
+    /** Restores the session after {@link #beginWrite} and the end of its transaction. */
+    void endWrite(JdbcTemplate jdbc) {}
 
     /** Selects the names of all tables in the schema of the connection. */
     abstract String selectTables();

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.time.Duration;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +14,7 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    void beginWrite(JdbcTemplate jdbc) {
+    void beginWrite(JdbcTemplate jdbc, Duration silence) {
         jdbc.execute("BEGIN");
     }
 

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.time.Duration;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
@@ -32,9 +33,15 @@ class MysqlDialect extends Dialect {
 
     /** At the default level, locks on gaps would hold up the inserts of other instances and of the application. */
     @Override
-    void beginWrite(JdbcTemplate jdbc) {
+    void beginWrite(JdbcTemplate jdbc, Duration silence) {
+        jdbc.execute("SET @dispatch_wait_timeout = @@wait_timeout, wait_timeout = " + (silence.isZero() ? "@@wait_timeout" : silence.toSeconds()));
         jdbc.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
         jdbc.execute("START TRANSACTION");
+    }
+
+    @Override
+    void endWrite(JdbcTemplate jdbc) {
+        jdbc.execute("SET wait_timeout = @dispatch_wait_timeout");
     }
 
     @Override

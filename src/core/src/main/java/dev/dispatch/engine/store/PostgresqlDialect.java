@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.time.Duration;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,9 @@ final class PostgresqlDialect extends Dialect {
 
     /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
     @Override
-    void beginWrite(JdbcTemplate jdbc) {
-        jdbc.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
+    void beginWrite(JdbcTemplate jdbc, Duration silence) {
+        String limit = silence.isZero() ? "" : "; SET LOCAL idle_in_transaction_session_timeout = " + silence.toMillis();
+        jdbc.execute("BEGIN ISOLATION LEVEL READ COMMITTED" + limit);
     }
 
     @Override

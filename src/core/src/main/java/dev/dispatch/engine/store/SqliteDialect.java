@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.time.Duration;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +18,7 @@ final class SqliteDialect extends Dialect {
 
     /** Locks the file at once, so that a transaction never fails halfway because another instance writes. */
     @Override
-    void beginWrite(JdbcTemplate jdbc) {
+    void beginWrite(JdbcTemplate jdbc, Duration silence) {
         jdbc.execute("BEGIN IMMEDIATE");
     }
 

@@ -1,5 +1,18 @@
 package dev.dispatch.engine.store;
 
+import org.postgresql.ds.PGSimpleDataSource;
+import java.time.Duration;
+import dev.dispatch.testing.LoggedWarnings;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import com.zaxxer.hikari.util.Credentials;
+import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -25,8 +38,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** The store takes its connections from the pool of an application, whatever its settings are. */
+/** The store works with the pool of an application, whatever its settings are. */
+@ExtendWith(OutputCaptureExtension.class)
 class ApplicationPoolTests {
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(ApplicationDatabase.class);
+
     @TempDir
     Path folder = Path.of("");
 
@@ -47,7 +64,7 @@ class ApplicationPoolTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"SQLITE, false", "SQLITE, true", "POSTGRESQL, false", "POSTGRESQL, true"})
+    @CsvSource({"SQLITE, false", "SQLITE, true", "POSTGRESQL, false", "POSTGRESQL, true", "MYSQL, false", "H2, false"})
     void oneConnectionWithoutAutoCommitIsEnough(TestDatabase database, boolean isLazy) {
         String url = database.create(folder);
         try (HikariDataSource pool = ItemApplication.pool(url)) {
@@ -68,7 +85,16 @@ class ApplicationPoolTests {
             connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
             connection.setAutoCommit(false);
 
+            JdbcTemplate session = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+            boolean isMysql = database == TestDatabase.MYSQL || database == TestDatabase.MARIADB;
+            if (isMysql) {
+                session.execute("SET wait_timeout = 777");
+            }
             openAndSave(new SingleConnectionDataSource(connection, true));
+            if (isMysql) {
+                assertThat(session.queryForObject("SELECT @@wait_timeout", Integer.class)).isEqualTo(777);
+            }
+            assertThat(connection.getNetworkTimeout()).isZero();
 
             assertThat(connection.getAutoCommit()).isFalse();
             assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_SERIALIZABLE);
@@ -95,6 +121,93 @@ class ApplicationPoolTests {
     }
 
     @Test
+    void ownConnectionFollowsTheConfigurationOfThePool() {
+        String url = PostgresqlServer.shared().createDatabase();
+        PostgresqlServer.execute(url, "CREATE SCHEMA shop; CREATE USER rotating SUPERUSER PASSWORD 'first'");
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setDataSourceClassName(PGSimpleDataSource.class.getName());
+            pool.addDataSourceProperty("url", url);
+            pool.setUsername("rotating");
+            pool.setPassword("first");
+            pool.setConnectionInitSql("SET search_path = shop");
+            WorkerTable table = new WorkerTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(pool)), "shop");
+            table.open();
+
+            PostgresqlServer.execute(url, "ALTER USER rotating PASSWORD 'second'");
+            TestDatabase.close(table);
+            assertThatThrownBy(() -> save(table)).hasMessageContaining("password authentication failed").hasMessageNotContaining("dispatch.store");
+            pool.getHikariConfigMXBean().setPassword("second");
+            save(table);
+
+            PostgresqlServer.execute(url, "ALTER USER rotating PASSWORD 'third'");
+            pool.setCredentialsProvider(() -> Credentials.of("rotating", "third"));
+            save(table);
+
+            assertThat(pool.getHikariPoolMXBean()).as("the pool was never started").isNull();
+        }
+        assertThat(names(url, "shop.dispatch_workers")).containsExactly("Ada");
+    }
+
+    @Test
+    void proxyThatChoosesTheSchemaIsNotBypassed() {
+        String url = PostgresqlServer.shared().createDatabase();
+        PostgresqlServer.execute(url, "CREATE SCHEMA shop");
+        try (HikariDataSource pool = ItemApplication.pool(url)) {
+            UserCredentialsDataSourceAdapter adapter = new UserCredentialsDataSourceAdapter();
+            adapter.setTargetDataSource(pool);
+            adapter.setSchema("shop");
+            openAndSave(new LazyConnectionDataSourceProxy(adapter));
+        }
+        assertThat(names(url, "shop.dispatch_workers")).containsExactly("Ada");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"jdbc:h2:mem:", "jdbc:h2:mem:shop", "jdbc:sqlite::memory:"})
+    void databaseInMemoryIsThatOfThePool(String url) {
+        try (HikariDataSource pool = ItemApplication.pool(url)) {
+            pool.setMaximumPoolSize(1);
+            JdbcTemplate sql = new JdbcTemplate(pool);
+            sql.execute("CREATE TABLE invoices (id INTEGER)");
+            openAndSave(pool);
+            assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class)).containsExactly("Ada");
+        }
+    }
+
+    @Test
+    void storeThatWaitsForAPoolNamesIt(CapturedOutput output) throws SQLException {
+        try (HikariDataSource pool = ItemApplication.pool(TestDatabase.SQLITE.create(folder))) {
+            pool.setPoolName("orders");
+            pool.setMaximumPoolSize(1);
+            pool.setConnectionTimeout(1_100);
+            WorkerTable table = new WorkerTable(new ApplicationDatabase(pool), "shop");
+            table.open();
+            try (Connection taken = pool.getConnection()) {
+                assertThatThrownBy(() -> save(table)).isInstanceOfSatisfying(StoreException.class, failure -> assertThat(failure.isPermanent()).isFalse());
+                assertThat(taken.isClosed()).isFalse();
+            }
+            save(table);
+        }
+        assertThat(output).containsOnlyOnce(" ms for a connection of the pool orders (com.zaxxer.hikari.HikariDataSource)");
+    }
+
+    /** A pool that is not HikariCP's lends its connection. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    void borrowedConnectionToAFrozenServerTimesOut(TestDatabase database) throws SQLException {
+        String url = database.create(folder);
+        openAndSave(connect(url));
+        try (Connection connection = connect(url).getConnection()) {
+            WorkerTable table = new WorkerTable(new ApplicationDatabase(new SingleConnectionDataSource(connection, true), Duration.ofSeconds(1)), "shop");
+            database.freeze();
+            try {
+                assertThatThrownBy(() -> save(table)).isInstanceOf(StoreException.class);
+            } finally {
+                database.start();
+            }
+        }
+    }
+
+    @Test
     void saveWaitsForAnotherOneAlsoIfThePoolIsSerializable() throws SQLException {
         String url = PostgresqlServer.shared().createDatabase();
         try (HikariDataSource pool = ItemApplication.pool(url);
@@ -107,7 +220,7 @@ class ApplicationPoolTests {
             update.execute("UPDATE dispatch_workers SET took_millis = 1");
 
             CompletableFuture<Void> saved = CompletableFuture.runAsync(
-                    () -> save(new WorkerTable(pool, Dialect.POSTGRESQL, "the store", "shop")),
+                    () -> openAndSave(new DelegatingDataSource(pool) {}),
                     new SimpleAsyncTaskExecutor());
             await().until(() -> !new JdbcTemplate(pool)
                     .queryForList("SELECT pid FROM pg_locks WHERE NOT granted")

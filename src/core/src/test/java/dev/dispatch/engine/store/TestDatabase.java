@@ -30,6 +30,36 @@ enum TestDatabase {
         return creator.apply(folder);
     }
 
+    /** Of a server, as are {@link #crash} and {@link #start}. */
+    void freeze() {
+        if (this == POSTGRESQL) {
+            PostgresqlServer.shared().signal("STOP");
+        } else {
+            mysql().freeze();
+        }
+    }
+
+    void crash() {
+        if (this == POSTGRESQL) {
+            PostgresqlServer.shared().stop();
+        } else {
+            mysql().kill();
+        }
+    }
+
+    
+    void start() {
+        if (this == POSTGRESQL) {
+            PostgresqlServer.shared().start();
+        } else {
+            mysql().start();
+        }
+    }
+
+    private MysqlServer mysql() {
+        return this == MYSQL ? MysqlServer.mysql() : MysqlServer.mariadb();
+    }
+
     static DriverManagerDataSource connect(String url) {
         return new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
     }

@@ -1,0 +1,364 @@
+package dev.dispatch.engine.store;
+
+import java.util.Set;
+import java.util.ArrayDeque;
+import java.time.Duration;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import java.sql.Statement;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.AfterEach;
+import dev.dispatch.testing.PostgresqlServer;
+import java.util.Deque;
+import javax.sql.DataSource;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import java.sql.Connection;
+import java.util.Map;
+import org.springframework.jdbc.core.JdbcTemplate;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.sql.SQLException;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.assertj.core.api.InstanceOfAssertFactories;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static dev.dispatch.engine.store.TestDatabase.connect;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import com.zaxxer.hikari.HikariDataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.core.io.Resource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+
+/** The contract that each database of an application keeps: its users, schemas and bad days. {@link WorkerTableTests} has its rows. */
+class ApplicationDatabaseTests {
+    private static final RosterId SITES = new RosterId("sites", 5);
+    private static final Duration SHORT = Duration.ofSeconds(1);
+
+    private final Deque<Runnable> cleanUps = new ArrayDeque<>();
+
+    @TempDir
+    Path folder = Path.of("");
+
+    @AfterEach
+    void close() {
+        cleanUps.forEach(Runnable::run);
+    }
+
+    private HikariDataSource pool(String url) {
+        HikariDataSource pool = ItemApplication.pool(url);
+        cleanUps.push(pool::close);
+        return pool;
+    }
+
+    private WorkerTable table(ApplicationDatabase database) {
+        WorkerTable table = new WorkerTable(database, "shop");
+        cleanUps.push(() -> TestDatabase.close(table));
+        return table;
+    }
+
+    private WorkerTable table(DataSource pool) {
+        return table(new ApplicationDatabase(pool));
+    }
+
+    private WorkerTable opened(DataSource pool) {
+        WorkerTable table = table(pool);
+        table.open();
+        return table;
+    }
+
+    private static Map<Row, String> save(WorkerTable table, String... names) {
+        return table.save(Map.of(SITES, Stream.of(names).map(name -> WorkerTableTests.worker(name, 1, "{}", null, 0)).toList()));
+    }
+
+    /** As the loop of the store does. */
+    private static void saveInTheEnd(WorkerTable table, String name) {
+        await().ignoreException(StoreException.class).until(() -> {
+            table.open();
+            return save(table, name).isEmpty();
+        });
+    }
+
+    private static JdbcTemplate sql(String url) {
+        return new JdbcTemplate(connect(url));
+    }
+
+    private static List<String> names(String url) {
+        return sql(url).queryForList("SELECT name FROM dispatch_workers ORDER BY name", String.class);
+    }
+
+    private static String failure(boolean isPermanent, ThrowingCallable call) {
+        StoreException failure = assertThatThrownBy(call).asInstanceOf(InstanceOfAssertFactories.type(StoreException.class)).actual();
+        assertThat(failure.isPermanent()).as("%s is permanent", failure).isEqualTo(isPermanent);
+        return assertThat(failure.getMessage()).hasLineCount(1).actual();
+    }
+
+    private static void runScripts(TestDatabase database, String url, String pattern) throws IOException {
+        Resource[] scripts = new PathMatchingResourcePatternResolver().getResources("classpath*:" + database.scripts + "/" + pattern);
+        Arrays.sort(scripts, Comparator.comparing(script -> String.valueOf(script.getFilename())));
+        new ResourceDatabasePopulator(scripts).execute(connect(url));
+    }
+
+    /** A pool of a new user, who has only these rights. */
+    private HikariDataSource limited(TestDatabase database, String url, String rights, String... objects) {
+        String user = "clerk" + System.nanoTime();
+        boolean isMysql = database == TestDatabase.MYSQL || database == TestDatabase.MARIADB;
+        sql(url).execute("CREATE USER %s %s '%s'".formatted(user, isMysql ? "IDENTIFIED BY" : "PASSWORD", PostgresqlServer.PASSWORD));
+        Stream.of(objects).forEach(object -> sql(url).execute("GRANT %s ON %s TO %s".formatted(rights, object, user)));
+        HikariDataSource pool = pool(url);
+        pool.setUsername(user);
+        return pool;
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // has no users
+    void userWhoMayNotCreateTablesWorksOnceTheScriptsHaveRun(TestDatabase database) throws IOException {
+        String url = database.create(folder);
+        sql(url).execute("CREATE TABLE invoices (id INTEGER)");
+        assertThat(failure(true, table(limited(database, url, "SELECT", "invoices"))::open))
+                .contains("this user may not create them", "; run " + database.scripts + "/V1__workers.sql");
+
+        runScripts(database, url, "*.sql");
+        HikariDataSource pool = limited(database, url, "SELECT, INSERT, UPDATE, DELETE", "dispatch_workers", "dispatch_cluster", "dispatch_outbox");
+        WorkerTable careful = table(pool);
+        careful.leaveSchemaAlone();
+        careful.open();
+        save(careful, "Ada");
+        careful.deleteEnded(Set.of(SITES), 0);
+        save(opened(pool), "Bob");
+
+        assertThat(names(url)).containsExactly("Ada", "Bob");
+        assertThat(failure(true, () -> save(opened(limited(database, url, "SELECT", "dispatch_workers", "dispatch_cluster", "dispatch_outbox")), "Eve"))).contains("the user must be allowed");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void missingTablesAreRefusedIfTheTeamRunsTheScripts(TestDatabase database) throws IOException {
+        String url = database.create(folder);
+        WorkerTable table = table(pool(url));
+        table.leaveSchemaAlone();
+
+        assertThat(failure(true, table::open)).startsWith(
+                "The database of the application has missing tables of Dispatch, and dispatch.store.initialize-schema is false; run "
+                        + database.scripts + "/V1__workers.sql");
+        assertThat(table.query(table::tables)).isEmpty();
+
+        runScripts(database, url, "*.sql");
+        table.open();
+        assertThat(table.query(table::tables)).doesNotContain("dispatch_history");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "SQLITE"}) // the others have one script
+    void outdatedTablesWithoutAHistoryAreRefusedOrUpgraded(TestDatabase database) throws IOException {
+        String url = database.create(folder);
+        runScripts(database, url, "V1__*.sql");
+        WorkerTable table = table(pool(url));
+        table.leaveSchemaAlone();
+
+        assertThat(failure(true, table::open)).contains("outdated", "; run " + database.scripts + "/V2__");
+
+        assertThat(save(opened(pool(url)), "Ada")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // runs its scripts in a transaction, and cannot add a column twice
+    void startThatWasKilledHalfwayIsCompleted(TestDatabase database) {
+        String url = database.create(folder);
+        save(opened(pool(url)), "Ada");
+        sql(url).execute("DROP TABLE dispatch_outbox");
+
+        opened(pool(url));
+
+        assertThat(names(url)).containsExactly("Ada");
+        assertThat(sql(url).queryForList("SELECT id FROM dispatch_outbox")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // has no schemas
+    void tablesAreInTheSchemaOfThePool(TestDatabase database) {
+        String url = database.create(folder);
+        save(opened(pool(url)), "Ada");
+        String schema = database == TestDatabase.H2 ? "OTHER" : "other";
+        sql(url).execute("CREATE SCHEMA " + schema);
+        HikariDataSource pool = pool(url);
+        if (database == TestDatabase.MYSQL || database == TestDatabase.MARIADB) {
+            pool.setCatalog(schema);
+        } else {
+            pool.setSchema(schema);
+        }
+
+        save(opened(pool), "Bob");
+
+        assertThat(names(url)).containsExactly("Ada");
+        assertThat(sql(url).queryForList("SELECT name FROM other.dispatch_workers", String.class)).containsExactly("Bob");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // StoreGuardTests has a trigger for it
+    void rejectedRowHoldsUpNoOthers(TestDatabase database) {
+        String url = database.create(folder);
+        WorkerTable table = opened(pool(url));
+        sql(url).execute("ALTER TABLE dispatch_workers ADD CONSTRAINT picky CHECK (name <> 'Bob')");
+
+        assertThat(save(table, "Ada", "Bob", "Eve").values()).singleElement().asString().containsIgnoringCase("picky");
+        assertThat(names(url)).containsExactly("Ada", "Eve");
+    }
+
+    @Test
+    void rowThatExceedsAPacketIsRejectedAlone() {
+        String url = TestDatabase.MARIADB.create(folder);
+        String state = '"' + "'".repeat(8 << 20) + '"';
+        List<WorkerSnapshot> workers = List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0), WorkerTableTests.worker("Bob", 1, state, null, 0));
+
+        assertThat(opened(pool(url)).save(Map.of(SITES, workers)).values()).singleElement().asString().endsWith("max_allowed_packet=16777216");
+        assertThat(names(url)).containsExactly("Ada");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void storeSavesWhileThePoolIsExhausted(TestDatabase database) throws SQLException {
+        String url = database.create(folder);
+        HikariDataSource pool = pool(url);
+        pool.setMaximumPoolSize(2);
+        try (Connection first = pool.getConnection();
+                Connection second = pool.getConnection()) {
+            save(opened(new LazyConnectionDataSourceProxy(pool)), "Ada");
+            assertThat(first).isNotSameAs(second);
+        }
+        assertThat(names(url)).containsExactly("Ada");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    void outageIsRetriedAlsoAtTheStart(TestDatabase database) {
+        String url = database.create(folder);
+        WorkerTable running = opened(pool(url));
+        WorkerTable starting = table(pool(url));
+        save(running, "Ada");
+
+        database.crash();
+        try {
+            failure(false, () -> save(running, "Bob"));
+            failure(false, starting::open);
+        } finally {
+            database.start();
+        }
+
+        saveInTheEnd(running, "Bob");
+        saveInTheEnd(starting, "Eve");
+        assertThat(names(url)).containsExactly("Ada", "Bob", "Eve");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"H2, SHUTDOWN", "SQLITE, BEGIN EXCLUSIVE"})
+    void outageOfAFileIsRetried(TestDatabase database, String accident) throws SQLException {
+        String url = database.create(folder) + (database == TestDatabase.SQLITE ? "?busy_timeout=10" : "");
+        WorkerTable table = opened(pool(url));
+        save(table, "Ada");
+
+        try (Connection other = connect(url).getConnection();
+                Statement statement = other.createStatement()) {
+            statement.execute(accident);
+            failure(false, () -> save(table, "Bob"));
+        }
+
+        saveInTheEnd(table, "Bob");
+        assertThat(names(url)).containsExactly("Ada", "Bob");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    void frozenServerDoesNotBlockTheStore(TestDatabase database) {
+        HikariDataSource pool = pool(database.create(folder));
+        WorkerTable table = table(new ApplicationDatabase(pool, SHORT));
+        saveInTheEnd(table, "Ada");
+
+        database.freeze();
+        try {
+            failure(false, () -> save(table, "Bob"));
+            pool.setConnectionTimeout(250);
+            assertThat(failure(false, () -> save(table, "Bob"))).endsWith("gives no connection: no answer within 250 ms");
+        } finally {
+            database.start();
+        }
+
+        pool.setConnectionTimeout(30_000);
+        saveInTheEnd(table, "Bob");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    void serverReleasesTheLocksOfASilentConnection(TestDatabase database) {
+        HikariDataSource pool = pool(database.create(folder));
+        WorkerTable other = opened(pool);
+        save(other, "Ada");
+        WorkerTable silent = table(new ApplicationDatabase(pool, SHORT));
+
+        failure(false, () -> silent.write(jdbc -> {
+            jdbc.update("UPDATE dispatch_workers SET took_millis = 1");
+            assertThatCode(() -> save(other, "Ada")).doesNotThrowAnyException();
+            return jdbc;
+        }));
+    }
+
+    /** The old primary keeps the connection as a standby, and the address leads to a server that lacks the last row. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    void storeFollowsAFailover(TestDatabase database) {
+        DriverManagerDataSource address = connect(database.create(folder));
+        HikariDataSource pool = pool("");
+        pool.setDataSource(address);
+        WorkerTable table = opened(pool);
+        save(table, "Ada");
+        String promoted = database.create(folder);
+        opened(pool(promoted));
+
+        address.setUrl(promoted);
+        String readOnly = database == TestDatabase.POSTGRESQL ? "SET default_transaction_read_only = on" : "SET SESSION TRANSACTION READ ONLY";
+        new JdbcTemplate(table.dataSource).execute(readOnly);
+
+        assertThat(failure(false, () -> save(table, "Bob"))).containsPattern("(?i)read.only");
+        assertThat(table.find(SITES, "Ada")).as("by which the loop notices lost rows").isEmpty();
+        save(table, "Bob");
+        assertThat(names(promoted)).containsExactly("Bob");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // has no users
+    void wrongPasswordRefusesTheStart(TestDatabase database) {
+        String url = database.create(folder);
+        sql(url).execute("SELECT 1"); // the first user owns a file of H2
+        HikariDataSource pool = pool(url);
+        pool.setPassword("wrong");
+
+        assertThat(failure(true, table(pool)::open)).startsWith("The database of the application gives no connection: ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, jdbc:mysql, jdbc:mariadb", "MARIADB, jdbc:mariadb, jdbc:mysql"})
+    void serverIsRecognizedBehindTheDriverOfTheOther(TestDatabase database, String own, String other) {
+        String url = database.create(folder);
+        WorkerTable table = opened(pool(url.replace(own, other)));
+
+        save(table, "Ada", "ada", "🦸");
+        save(table, "Ada");
+
+        assertThat(names(url)).containsExactly("Ada", "ada", "🦸");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MYSQL, &characterEncoding=latin1, connect with utf8mb4", "H2, ;COLLATION=ENGLISH STRENGTH PRIMARY, has the collation ENGLISH"})
+    void databaseThatWouldConfuseNamesIsRefused(TestDatabase database, String option, String reason) {
+        assertThat(failure(true, table(pool(database.create(folder) + option))::open)).contains(reason);
+    }
+}
