@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.sql.PreparedStatement;
 import java.time.Duration;
 import dev.dispatch.engine.settings.Terms;
 import java.sql.SQLException;
@@ -107,17 +108,22 @@ public abstract class Dialect {
         return name;
     }
 
-    /** Runs a statement for each row. Unlike {@link JdbcTemplate#batchUpdate}, it does not ask the database for the types of nulls. */
+    /** Runs a statement for each row. */
     static void batch(JdbcTemplate jdbc, String sql, List<@Nullable Object[]> rows) {
         jdbc.execute(sql, (PreparedStatementCallback<int[]>) statement -> {
             for (@Nullable Object[] row : rows) {
-                for (int column = 0; column < row.length; column++) {
-                    statement.setObject(column + 1, row[column]);
-                }
+                bind(statement, row);
                 statement.addBatch();
             }
             return statement.executeBatch();
         });
+    }
+
+    /** Spring would ask the driver for the type of each null, which takes most of the time of a save. */
+    static void bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
+        for (int index = 0; index < values.length; index++) {
+            statement.setObject(index + 1, values[index]);
+        }
     }
 
     /** The type of each column, by its values. The database converts numbers and nulls to the type that the table has. */

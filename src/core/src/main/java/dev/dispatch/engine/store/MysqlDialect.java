@@ -49,6 +49,12 @@ class MysqlDialect extends Dialect {
         return "SELECT table_name FROM information_schema.tables WHERE table_schema = database()";
     }
 
+    /** A comparison of rows is no range to MySQL. With {@code kind = :kind} for all, MariaDB reads each page from the kind's first row. */
+    @Override
+    String afterKey() {
+        return "(kind > :kind OR kind = :kind AND (roster > :roster OR roster = :roster AND name > :name))";
+    }
+
     /** Leaves out the rows of other transactions, so that it cannot deadlock. */
     @Override
     String delete(Upsert table, String condition, int rows) {
@@ -76,9 +82,8 @@ class MysqlDialect extends Dialect {
             while (to < rows.size() && size + sizes[to] <= Math.min(room, STATEMENT_BYTES)) {
                 size += sizes[to++];
             }
-            jdbc.update(
-                    start + String.join(",", Collections.nCopies(to - from, values)) + end,
-                    rows.subList(from, to).stream().flatMap(Arrays::stream).toArray());
+            @Nullable Object[] all = rows.subList(from, to).stream().flatMap(Arrays::stream).toArray();
+            jdbc.update(start + String.join(",", Collections.nCopies(to - from, values)) + end, statement -> bind(statement, all));
         }
     }
 

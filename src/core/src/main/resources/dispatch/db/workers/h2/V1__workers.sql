@@ -20,7 +20,7 @@ CREATE TABLE IF NOT EXISTS dispatch_workers (
     failed_at BIGINT,
     failure VARCHAR_CASESENSITIVE,
     ended_at BIGINT,
-    schedule BIGINT DEFAULT 0 NOT NULL, -- a fingerprint; 0 if it is unknown
+    schedule BIGINT DEFAULT 0 NOT NULL, -- a fingerprint, or 0 if it is unknown
     planned_at BIGINT, -- the time that this schedule gave
     edit INTEGER DEFAULT 0 NOT NULL, -- part of the id of a turn
     exact_state VARCHAR_CASESENSITIVE, -- the original, if state has substitutes for characters or numbers
