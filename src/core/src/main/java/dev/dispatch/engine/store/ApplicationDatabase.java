@@ -22,6 +22,7 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -121,6 +122,16 @@ public final class ApplicationDatabase {
                         "dispatch.store.type=application needs one DataSource bean; set %s to one of %s"
                                 .formatted(SETTING, names))
                 : new InvalidSettingsException(SETTING, name, "must be one of the DataSource beans: " + names);
+    }
+
+    /**
+     * Has Flyway, Liquibase and {@code schema.sql} run, which lazy initialization puts off. Flyway refuses a schema that has other tables
+     * first. Spring Boot lets each {@code JdbcTemplate} depend on them.
+     */
+    static void awaitMigrations(BeanFactory application) {
+        if (application instanceof ListableBeanFactory beans) {
+            beans.getBeansOfType(JdbcOperations.class, false, true);
+        }
     }
 
     private static DataSource withoutProxies(DataSource source) {

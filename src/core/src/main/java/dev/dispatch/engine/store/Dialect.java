@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store;
 
-import java.sql.PreparedStatement;
-import java.time.Duration;
 import dev.dispatch.engine.settings.Terms;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

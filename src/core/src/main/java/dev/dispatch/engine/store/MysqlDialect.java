@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store;
 
-import java.time.Duration;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,7 +34,8 @@ class MysqlDialect extends Dialect {
     /** At the default level, locks on gaps would hold up the inserts of other instances and of the application. */
     @Override
     void beginWrite(JdbcTemplate jdbc, Duration silence) {
-        jdbc.execute("SET @dispatch_wait_timeout = @@wait_timeout, wait_timeout = " + (silence.isZero() ? "@@wait_timeout" : silence.toSeconds()));
+        jdbc.execute("SET @dispatch_wait_timeout = @@wait_timeout, wait_timeout = "
+                + (silence.isZero() ? "@@wait_timeout" : silence.toSeconds()));
         jdbc.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
         jdbc.execute("START TRANSACTION");
     }
@@ -82,8 +83,12 @@ class MysqlDialect extends Dialect {
             while (to < rows.size() && size + sizes[to] <= Math.min(room, STATEMENT_BYTES)) {
                 size += sizes[to++];
             }
-            @Nullable Object[] all = rows.subList(from, to).stream().flatMap(Arrays::stream).toArray();
-            jdbc.update(start + String.join(",", Collections.nCopies(to - from, values)) + end, statement -> bind(statement, all));
+            @Nullable
+            Object[] all =
+                    rows.subList(from, to).stream().flatMap(Arrays::stream).toArray();
+            jdbc.update(
+                    start + String.join(",", Collections.nCopies(to - from, values)) + end,
+                    statement -> bind(statement, all));
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
-import java.time.Duration;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +18,8 @@ final class PostgresqlDialect extends Dialect {
     /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
     @Override
     void beginWrite(JdbcTemplate jdbc, Duration silence) {
-        String limit = silence.isZero() ? "" : "; SET LOCAL idle_in_transaction_session_timeout = " + silence.toMillis();
+        String limit =
+                silence.isZero() ? "" : "; SET LOCAL idle_in_transaction_session_timeout = " + silence.toMillis();
         jdbc.execute("BEGIN ISOLATION LEVEL READ COMMITTED" + limit);
     }
 

@@ -50,6 +50,7 @@ public final class WorkerStore {
         Optional<WorkerTable> table;
         if (application != null) {
             DataSource bean = ApplicationDatabase.dataSource(application, properties.store());
+            ApplicationDatabase.awaitMigrations(application);
             table = Optional.of(new WorkerTable(new ApplicationDatabase(bean), cluster));
         } else {
             table = StoreLocation.of(properties)

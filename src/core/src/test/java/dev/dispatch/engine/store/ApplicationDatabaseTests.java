@@ -1,42 +1,43 @@
 package dev.dispatch.engine.store;
 
-import java.util.Set;
-import java.util.ArrayDeque;
-import java.time.Duration;
-import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import java.sql.Statement;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import dev.dispatch.testing.PostgresqlServer;
-import java.util.Deque;
-import javax.sql.DataSource;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.sql.Connection;
-import java.util.Map;
-import org.springframework.jdbc.core.JdbcTemplate;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.sql.SQLException;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import java.io.IOException;
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.assertj.core.api.InstanceOfAssertFactories;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.testing.PostgresqlServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
-import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 
 /** The contract that each database of an application keeps: its users, schemas and bad days. {@link WorkerTableTests} has its rows. */
@@ -77,7 +78,11 @@ class ApplicationDatabaseTests {
     }
 
     private static Map<Row, String> save(WorkerTable table, String... names) {
-        return table.save(Map.of(SITES, Stream.of(names).map(name -> WorkerTableTests.worker(name, 1, "{}", null, 0)).toList()));
+        return table.save(Map.of(
+                SITES,
+                Stream.of(names)
+                        .map(name -> WorkerTableTests.worker(name, 1, "{}", null, 0))
+                        .toList()));
     }
 
     /** As the loop of the store does. */
@@ -97,13 +102,16 @@ class ApplicationDatabaseTests {
     }
 
     private static String failure(boolean isPermanent, ThrowingCallable call) {
-        StoreException failure = assertThatThrownBy(call).asInstanceOf(InstanceOfAssertFactories.type(StoreException.class)).actual();
+        StoreException failure = assertThatThrownBy(call)
+                .asInstanceOf(InstanceOfAssertFactories.type(StoreException.class))
+                .actual();
         assertThat(failure.isPermanent()).as("%s is permanent", failure).isEqualTo(isPermanent);
         return assertThat(failure.getMessage()).hasLineCount(1).actual();
     }
 
     private static void runScripts(TestDatabase database, String url, String pattern) throws IOException {
-        Resource[] scripts = new PathMatchingResourcePatternResolver().getResources("classpath*:" + database.scripts + "/" + pattern);
+        Resource[] scripts = new PathMatchingResourcePatternResolver()
+                .getResources("classpath*:" + database.scripts + "/" + pattern);
         Arrays.sort(scripts, Comparator.comparing(script -> String.valueOf(script.getFilename())));
         new ResourceDatabasePopulator(scripts).execute(connect(url));
     }
@@ -112,7 +120,8 @@ class ApplicationDatabaseTests {
     private HikariDataSource limited(TestDatabase database, String url, String rights, String... objects) {
         String user = "clerk" + System.nanoTime();
         boolean isMysql = database == TestDatabase.MYSQL || database == TestDatabase.MARIADB;
-        sql(url).execute("CREATE USER %s %s '%s'".formatted(user, isMysql ? "IDENTIFIED BY" : "PASSWORD", PostgresqlServer.PASSWORD));
+        sql(url).execute("CREATE USER %s %s '%s'"
+                .formatted(user, isMysql ? "IDENTIFIED BY" : "PASSWORD", PostgresqlServer.PASSWORD));
         Stream.of(objects).forEach(object -> sql(url).execute("GRANT %s ON %s TO %s".formatted(rights, object, user)));
         HikariDataSource pool = pool(url);
         pool.setUsername(user);
@@ -128,7 +137,13 @@ class ApplicationDatabaseTests {
                 .contains("this user may not create them", "; run " + database.scripts + "/V1__workers.sql");
 
         runScripts(database, url, "*.sql");
-        HikariDataSource pool = limited(database, url, "SELECT, INSERT, UPDATE, DELETE", "dispatch_workers", "dispatch_cluster", "dispatch_outbox");
+        HikariDataSource pool = limited(
+                database,
+                url,
+                "SELECT, INSERT, UPDATE, DELETE",
+                "dispatch_workers",
+                "dispatch_cluster",
+                "dispatch_outbox");
         WorkerTable careful = table(pool);
         careful.leaveSchemaAlone();
         careful.open();
@@ -137,7 +152,18 @@ class ApplicationDatabaseTests {
         save(opened(pool), "Bob");
 
         assertThat(names(url)).containsExactly("Ada", "Bob");
-        assertThat(failure(true, () -> save(opened(limited(database, url, "SELECT", "dispatch_workers", "dispatch_cluster", "dispatch_outbox")), "Eve"))).contains("the user must be allowed");
+        assertThat(failure(
+                        true,
+                        () -> save(
+                                opened(limited(
+                                        database,
+                                        url,
+                                        "SELECT",
+                                        "dispatch_workers",
+                                        "dispatch_cluster",
+                                        "dispatch_outbox")),
+                                "Eve")))
+                .contains("the user must be allowed");
     }
 
     @ParameterizedTest
@@ -147,9 +173,10 @@ class ApplicationDatabaseTests {
         WorkerTable table = table(pool(url));
         table.leaveSchemaAlone();
 
-        assertThat(failure(true, table::open)).startsWith(
-                "The database of the application has missing tables of Dispatch, and dispatch.store.initialize-schema is false; run "
-                        + database.scripts + "/V1__workers.sql");
+        assertThat(failure(true, table::open))
+                .startsWith(
+                        "The database of the application has missing tables of Dispatch, and dispatch.store.initialize-schema is false; run "
+                                + database.scripts + "/V1__workers.sql");
         assertThat(table.query(table::tables)).isEmpty();
 
         runScripts(database, url, "*.sql");
@@ -171,7 +198,9 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // runs its scripts in a transaction, and cannot add a column twice
+    @EnumSource(
+            names = "SQLITE",
+            mode = Mode.EXCLUDE) // runs its scripts in a transaction, and cannot add a column twice
     void startThatWasKilledHalfwayIsCompleted(TestDatabase database) {
         String url = database.create(folder);
         save(opened(pool(url)), "Ada");
@@ -200,7 +229,8 @@ class ApplicationDatabaseTests {
         save(opened(pool), "Bob");
 
         assertThat(names(url)).containsExactly("Ada");
-        assertThat(sql(url).queryForList("SELECT name FROM other.dispatch_workers", String.class)).containsExactly("Bob");
+        assertThat(sql(url).queryForList("SELECT name FROM other.dispatch_workers", String.class))
+                .containsExactly("Bob");
     }
 
     @ParameterizedTest
@@ -210,7 +240,10 @@ class ApplicationDatabaseTests {
         WorkerTable table = opened(pool(url));
         sql(url).execute("ALTER TABLE dispatch_workers ADD CONSTRAINT picky CHECK (name <> 'Bob')");
 
-        assertThat(save(table, "Ada", "Bob", "Eve").values()).singleElement().asString().containsIgnoringCase("picky");
+        assertThat(save(table, "Ada", "Bob", "Eve").values())
+                .singleElement()
+                .asString()
+                .containsIgnoringCase("picky");
         assertThat(names(url)).containsExactly("Ada", "Eve");
     }
 
@@ -218,9 +251,13 @@ class ApplicationDatabaseTests {
     void rowThatExceedsAPacketIsRejectedAlone() {
         String url = TestDatabase.MARIADB.create(folder);
         String state = '"' + "'".repeat(8 << 20) + '"';
-        List<WorkerSnapshot> workers = List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0), WorkerTableTests.worker("Bob", 1, state, null, 0));
+        List<WorkerSnapshot> workers = List.of(
+                WorkerTableTests.worker("Ada", 1, "{}", null, 0), WorkerTableTests.worker("Bob", 1, state, null, 0));
 
-        assertThat(opened(pool(url)).save(Map.of(SITES, workers)).values()).singleElement().asString().endsWith("max_allowed_packet=16777216");
+        assertThat(opened(pool(url)).save(Map.of(SITES, workers)).values())
+                .singleElement()
+                .asString()
+                .endsWith("max_allowed_packet=16777216");
         assertThat(names(url)).containsExactly("Ada");
     }
 
@@ -287,7 +324,8 @@ class ApplicationDatabaseTests {
         try {
             failure(false, () -> save(table, "Bob"));
             pool.setConnectionTimeout(250);
-            assertThat(failure(false, () -> save(table, "Bob"))).endsWith("gives no connection: no answer within 250 ms");
+            assertThat(failure(false, () -> save(table, "Bob")))
+                    .endsWith("gives no connection: no answer within 250 ms");
         } finally {
             database.start();
         }
@@ -304,11 +342,13 @@ class ApplicationDatabaseTests {
         save(other, "Ada");
         WorkerTable silent = table(new ApplicationDatabase(pool, SHORT));
 
-        failure(false, () -> silent.write(jdbc -> {
-            jdbc.update("UPDATE dispatch_workers SET took_millis = 1");
-            assertThatCode(() -> save(other, "Ada")).doesNotThrowAnyException();
-            return jdbc;
-        }));
+        failure(
+                false,
+                () -> silent.write(jdbc -> {
+                    jdbc.update("UPDATE dispatch_workers SET took_millis = 1");
+                    assertThatCode(() -> save(other, "Ada")).doesNotThrowAnyException();
+                    return jdbc;
+                }));
     }
 
     /** The old primary keeps the connection as a standby, and the address leads to a server that lacks the last row. */
@@ -324,11 +364,15 @@ class ApplicationDatabaseTests {
         opened(pool(promoted));
 
         address.setUrl(promoted);
-        String readOnly = database == TestDatabase.POSTGRESQL ? "SET default_transaction_read_only = on" : "SET SESSION TRANSACTION READ ONLY";
+        String readOnly = database == TestDatabase.POSTGRESQL
+                ? "SET default_transaction_read_only = on"
+                : "SET SESSION TRANSACTION READ ONLY";
         new JdbcTemplate(table.dataSource).execute(readOnly);
 
         assertThat(failure(false, () -> save(table, "Bob"))).containsPattern("(?i)read.only");
-        assertThat(table.find(SITES, "Ada")).as("by which the loop notices lost rows").isEmpty();
+        assertThat(table.find(SITES, "Ada"))
+                .as("by which the loop notices lost rows")
+                .isEmpty();
         save(table, "Bob");
         assertThat(names(promoted)).containsExactly("Bob");
     }
@@ -341,7 +385,8 @@ class ApplicationDatabaseTests {
         HikariDataSource pool = pool(url);
         pool.setPassword("wrong");
 
-        assertThat(failure(true, table(pool)::open)).startsWith("The database of the application gives no connection: ");
+        assertThat(failure(true, table(pool)::open))
+                .startsWith("The database of the application gives no connection: ");
     }
 
     @ParameterizedTest
@@ -357,8 +402,12 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"MYSQL, &characterEncoding=latin1, connect with utf8mb4", "H2, ;COLLATION=ENGLISH STRENGTH PRIMARY, has the collation ENGLISH"})
+    @CsvSource({
+        "MYSQL, &characterEncoding=latin1, connect with utf8mb4",
+        "H2, ;COLLATION=ENGLISH STRENGTH PRIMARY, has the collation ENGLISH"
+    })
     void databaseThatWouldConfuseNamesIsRefused(TestDatabase database, String option, String reason) {
-        assertThat(failure(true, table(pool(database.create(folder) + option))::open)).contains(reason);
+        assertThat(failure(true, table(pool(database.create(folder) + option))::open))
+                .contains(reason);
     }
 }

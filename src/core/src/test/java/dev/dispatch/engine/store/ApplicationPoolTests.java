@@ -1,42 +1,42 @@
 package dev.dispatch.engine.store;
 
-import org.postgresql.ds.PGSimpleDataSource;
-import java.time.Duration;
-import dev.dispatch.testing.LoggedWarnings;
-import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.extension.ExtendWith;
-import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import com.zaxxer.hikari.util.Credentials;
-import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
 
 /** The store works with the pool of an application, whatever its settings are. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -92,7 +92,8 @@ class ApplicationPoolTests {
             }
             openAndSave(new SingleConnectionDataSource(connection, true));
             if (isMysql) {
-                assertThat(session.queryForObject("SELECT @@wait_timeout", Integer.class)).isEqualTo(777);
+                assertThat(session.queryForObject("SELECT @@wait_timeout", Integer.class))
+                        .isEqualTo(777);
             }
             assertThat(connection.getNetworkTimeout()).isZero();
 
@@ -130,12 +131,15 @@ class ApplicationPoolTests {
             pool.setUsername("rotating");
             pool.setPassword("first");
             pool.setConnectionInitSql("SET search_path = shop");
-            WorkerTable table = new WorkerTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(pool)), "shop");
+            WorkerTable table =
+                    new WorkerTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(pool)), "shop");
             table.open();
 
             PostgresqlServer.execute(url, "ALTER USER rotating PASSWORD 'second'");
             TestDatabase.close(table);
-            assertThatThrownBy(() -> save(table)).hasMessageContaining("password authentication failed").hasMessageNotContaining("dispatch.store");
+            assertThatThrownBy(() -> save(table))
+                    .hasMessageContaining("password authentication failed")
+                    .hasMessageNotContaining("dispatch.store");
             pool.getHikariConfigMXBean().setPassword("second");
             save(table);
 
@@ -143,7 +147,9 @@ class ApplicationPoolTests {
             pool.setCredentialsProvider(() -> Credentials.of("rotating", "third"));
             save(table);
 
-            assertThat(pool.getHikariPoolMXBean()).as("the pool was never started").isNull();
+            assertThat(pool.getHikariPoolMXBean())
+                    .as("the pool was never started")
+                    .isNull();
         }
         assertThat(names(url, "shop.dispatch_workers")).containsExactly("Ada");
     }
@@ -169,7 +175,8 @@ class ApplicationPoolTests {
             JdbcTemplate sql = new JdbcTemplate(pool);
             sql.execute("CREATE TABLE invoices (id INTEGER)");
             openAndSave(pool);
-            assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class)).containsExactly("Ada");
+            assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class))
+                    .containsExactly("Ada");
         }
     }
 
@@ -182,12 +189,16 @@ class ApplicationPoolTests {
             WorkerTable table = new WorkerTable(new ApplicationDatabase(pool), "shop");
             table.open();
             try (Connection taken = pool.getConnection()) {
-                assertThatThrownBy(() -> save(table)).isInstanceOfSatisfying(StoreException.class, failure -> assertThat(failure.isPermanent()).isFalse());
+                assertThatThrownBy(() -> save(table))
+                        .isInstanceOfSatisfying(
+                                StoreException.class,
+                                failure -> assertThat(failure.isPermanent()).isFalse());
                 assertThat(taken.isClosed()).isFalse();
             }
             save(table);
         }
-        assertThat(output).containsOnlyOnce(" ms for a connection of the pool orders (com.zaxxer.hikari.HikariDataSource)");
+        assertThat(output)
+                .containsOnlyOnce(" ms for a connection of the pool orders (com.zaxxer.hikari.HikariDataSource)");
     }
 
     /** A pool that is not HikariCP's lends its connection. */
@@ -197,7 +208,9 @@ class ApplicationPoolTests {
         String url = database.create(folder);
         openAndSave(connect(url));
         try (Connection connection = connect(url).getConnection()) {
-            WorkerTable table = new WorkerTable(new ApplicationDatabase(new SingleConnectionDataSource(connection, true), Duration.ofSeconds(1)), "shop");
+            WorkerTable table = new WorkerTable(
+                    new ApplicationDatabase(new SingleConnectionDataSource(connection, true), Duration.ofSeconds(1)),
+                    "shop");
             database.freeze();
             try {
                 assertThatThrownBy(() -> save(table)).isInstanceOf(StoreException.class);
@@ -220,8 +233,7 @@ class ApplicationPoolTests {
             update.execute("UPDATE dispatch_workers SET took_millis = 1");
 
             CompletableFuture<Void> saved = CompletableFuture.runAsync(
-                    () -> openAndSave(new DelegatingDataSource(pool) {}),
-                    new SimpleAsyncTaskExecutor());
+                    () -> openAndSave(new DelegatingDataSource(pool) {}), new SimpleAsyncTaskExecutor());
             await().until(() -> !new JdbcTemplate(pool)
                     .queryForList("SELECT pid FROM pg_locks WHERE NOT granted")
                     .isEmpty());

@@ -47,7 +47,6 @@ enum TestDatabase {
         }
     }
 
-    
     void start() {
         if (this == POSTGRESQL) {
             PostgresqlServer.shared().start();

@@ -170,28 +170,56 @@ class WorkerTableTests {
         for (int pair = 0; pair < olds.size(); pair++) {
             WorkerSnapshot old = olds.get(pair);
             WorkerSnapshot next = nexts.get(pair);
-            assertThat(table.find(SITES, old.name())).get().usingRecursiveComparison().isEqualTo(table.replaces(old, next) ? next : old);
+            assertThat(table.find(SITES, old.name()))
+                    .get()
+                    .usingRecursiveComparison()
+                    .isEqualTo(table.replaces(old, next) ? next : old);
         }
     }
 
     private static WorkerSnapshot variant(String name, String state, int bits) {
         WorkerSnapshot worker = worker(name, bits & 1, state, null, (bits & 2) == 0 ? 0 : NOW + state.length());
-        return new WorkerSnapshot(name, worker.state(), NOW + (bits & 4), bits & 8, Roster.NEVER, worker.endedAt(), worker.cause());
+        return new WorkerSnapshot(
+                name, worker.state(), NOW + (bits & 4), bits & 8, Roster.NEVER, worker.endedAt(), worker.cause());
     }
 
     @Test
     void namesAndKindsThatDifferInAnyWayAreDifferent() {
         List<String> names = List.of(
-                "ada", "Ada", "ADA", "Adä", "Ada\u0308", "Ada ", "Ada  ", "ß", "ss", "🦸", "🦹", "\uFF21", "1", "01", "%_\\'\"?:kind", "🦸".repeat(64));
-        List<WorkerSnapshot> workers = names.stream().map(name -> worker(name, 1, "" + names.indexOf(name), null, 0)).toList();
-        Map<RosterId, List<WorkerSnapshot>> saved = names.stream().collect(Collectors.toMap(kind -> new RosterId(kind, 5), kind -> workers));
+                "ada",
+                "Ada",
+                "ADA",
+                "Adä",
+                "Ada\u0308",
+                "Ada ",
+                "Ada  ",
+                "ß",
+                "ss",
+                "🦸",
+                "🦹",
+                "\uFF21",
+                "1",
+                "01",
+                "%_\\'\"?:kind",
+                "🦸".repeat(64));
+        List<WorkerSnapshot> workers = names.stream()
+                .map(name -> worker(name, 1, "" + names.indexOf(name), null, 0))
+                .toList();
+        Map<RosterId, List<WorkerSnapshot>> saved =
+                names.stream().collect(Collectors.toMap(kind -> new RosterId(kind, 5), kind -> workers));
 
         assertThat(table.save(saved)).isEmpty();
 
         assertThat(table.kinds()).containsExactlyInAnyOrderElementsOf(names);
-        assertThat(load(saved.keySet())).hasSameSizeAs(names).allSatisfy((id, roster) -> assertThat(roster.living())
-                .usingRecursiveFieldByFieldElementComparator().containsExactlyInAnyOrderElementsOf(workers));
-        workers.forEach(worker -> assertThat(table.find(new RosterId("Ada", 5), worker.name())).get().usingRecursiveComparison().isEqualTo(worker));
+        assertThat(load(saved.keySet()))
+                .hasSameSizeAs(names)
+                .allSatisfy((id, roster) -> assertThat(roster.living())
+                        .usingRecursiveFieldByFieldElementComparator()
+                        .containsExactlyInAnyOrderElementsOf(workers));
+        workers.forEach(worker -> assertThat(table.find(new RosterId("Ada", 5), worker.name()))
+                .get()
+                .usingRecursiveComparison()
+                .isEqualTo(worker));
     }
 
     /** Together they exceed a packet of MariaDB, and each a TEXT of MySQL. Quotes double in a statement. */
@@ -199,24 +227,31 @@ class WorkerTableTests {
     void largestStatesAreSavedTogether() {
         String largest = '"' + "'".repeat(65_530) + "🦸\"";
         String raised = '"' + "x".repeat(2 << 20) + '"';
-        save(IntStream.range(0, 140).mapToObj(place -> worker("w" + place, 1, place == 7 ? raised : largest, null, 0)).toArray(WorkerSnapshot[]::new));
+        save(IntStream.range(0, 140)
+                .mapToObj(place -> worker("w" + place, 1, place == 7 ? raised : largest, null, 0))
+                .toArray(WorkerSnapshot[]::new));
 
-        assertThat(load(SITES).living()).hasSize(140).allMatch(worker -> new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8)
-                .equals(worker.name().equals("w7") ? raised : largest));
+        assertThat(load(SITES).living())
+                .hasSize(140)
+                .allMatch(worker -> new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8)
+                        .equals(worker.name().equals("w7") ? raised : largest));
     }
 
     @Test
     void outboxHasExactNamesAndNeverRepeatsAnId() {
         JdbcTemplate sql = new JdbcTemplate(pool);
-        String insert = "INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, next_turn_at, schedule) VALUES ('sites', 5, ?, 'RUN', 0, 0, 0)";
+        String insert =
+                "INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, next_turn_at, schedule) VALUES ('sites', 5, ?, 'RUN', 0, 0, 0)";
         List.of("ada", "Ada", "Ada ", "Adä", "🦸").forEach(name -> sql.update(insert, name));
-        assertThat(sql.queryForList("SELECT name FROM dispatch_outbox WHERE name IN (?, ?)", String.class, "Ada", "🦹")).containsExactly("Ada");
+        assertThat(sql.queryForList("SELECT name FROM dispatch_outbox WHERE name IN (?, ?)", String.class, "Ada", "🦹"))
+                .containsExactly("Ada");
         Long last = sql.queryForObject("SELECT max(id) FROM dispatch_outbox", Long.class);
 
         sql.update("DELETE FROM dispatch_outbox");
         sql.update(insert, "Bob");
 
-        assertThat(sql.queryForObject("SELECT id FROM dispatch_outbox", Long.class)).isGreaterThan(last);
+        assertThat(sql.queryForObject("SELECT id FROM dispatch_outbox", Long.class))
+                .isGreaterThan(last);
     }
 
     @Test
