@@ -30,6 +30,9 @@ record HikariConnector(HikariDataSource pool) {
 
     /** Empty for another pool. Looks through decorators, such as those that trace statements. */
     static Optional<HikariConnector> of(DataSource source) {
+        if (source instanceof HikariDataSource pool) {
+            return Optional.of(new HikariConnector(pool)); // also a scoped proxy, whose target can change
+        }
         try {
             return source.isWrapperFor(HikariDataSource.class)
                     ? Optional.of(new HikariConnector(source.unwrap(HikariDataSource.class)))
@@ -79,8 +82,7 @@ record HikariConnector(HikariDataSource pool) {
     private void connect(CompletableFuture<Connection> attempt) {
         Connection connection = null;
         try {
-            HikariCredentialsProvider provider = pool.getCredentialsProvider();
-            Credentials login = provider == null ? pool.getCredentials() : provider.getCredentials();
+            Credentials login = credentials();
             DataSource driver = driver(login);
             connection = login.getUsername() == null
                     ? driver.getConnection()
@@ -93,6 +95,17 @@ record HikariConnector(HikariDataSource pool) {
             attempt.completeExceptionally(e);
         }
         JdbcUtils.closeConnection(connection);
+    }
+
+    private Credentials credentials() {
+        HikariCredentialsProvider provider = pool.getCredentialsProvider();
+        if (provider != null) {
+            return provider.getCredentials();
+        }
+        // For a subclass that overrides these getters, as for tokens that expire
+        return Boolean.getBoolean("com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride")
+                ? Credentials.of(pool.getUsername(), pool.getPassword())
+                : pool.getCredentials();
     }
 
     private DataSource driver(Credentials login) {
