@@ -54,9 +54,14 @@ public abstract class Dialect {
         return " LIMIT " + rows;
     }
 
-    /** A condition for the rows after {@code :kind, :roster, :name}, with a plan that walks the primary key. It may end with that kind. */
+    /** A condition for the rows after {@code :kind, :roster, :name}, with a plan that walks the primary key. */
     String afterKey() {
-        return "kind = :kind AND roster >= :roster AND (roster > :roster OR name > :name)";
+        return "(kind, roster, name) > (:kind, :roster, :name)";
+    }
+
+    /** Whether {@link #afterKey} ends with the last row of its kind. If not, the database must sort kinds as {@link RosterId} does. */
+    boolean pagesByKind() {
+        return false;
     }
 
     /** Deletes at most so many rows that meet a condition. */

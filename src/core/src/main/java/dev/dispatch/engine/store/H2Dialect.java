@@ -29,6 +29,17 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
+    String afterKey() {
+        return "kind = :kind AND roster >= :roster AND (roster > :roster OR name > :name)";
+    }
+
+    /** H2 sorts by UTF-16, not by code points. */
+    @Override
+    boolean pagesByKind() {
+        return true;
+    }
+
+    @Override
     String delete(Upsert table, String condition, int rows) {
         return "DELETE FROM " + table.table() + " WHERE " + condition + limit(rows);
     }

@@ -28,11 +28,6 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    String afterKey() {
-        return "(kind, roster, name) > (:kind, :roster, :name)";
-    }
-
-    @Override
     String delete(Upsert table, String condition, int rows) {
         return "DELETE FROM %1$s WHERE (%2$s) IN (SELECT %2$s FROM %1$s WHERE %3$s LIMIT %4$s)"
                 .formatted(table.table(), table.key(), condition, rows);

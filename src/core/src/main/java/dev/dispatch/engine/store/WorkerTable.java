@@ -322,8 +322,8 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     /**
-     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads less than a page of other
-     * rosters after each of these.
+     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
+     * page of other rosters after each of these.
      */
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
@@ -345,8 +345,9 @@ class WorkerTable extends Database implements StoreTable {
             after = last != null && rest.containsKey(last.roster())
                     ? last.worker().name()
                     : BEFORE_NAMES;
-            Map<RosterId, WorkerRoster> complete =
-                    rest.headMap(last == null ? new RosterId(kind, Integer.MAX_VALUE) : last.roster());
+            Map<RosterId, WorkerRoster> complete = last != null
+                    ? rest.headMap(last.roster())
+                    : dialect().pagesByKind() ? rest.headMap(new RosterId(kind, Integer.MAX_VALUE)) : rest;
             complete.forEach(
                     (id, roster) -> outbox.getOrDefault(id, Set.of()).forEach(name -> roster.awaitOutbox(name, now)));
             var unused = receiver.applyAsInt(new TreeMap<>(complete));
@@ -354,7 +355,7 @@ class WorkerTable extends Database implements StoreTable {
         }
     }
 
-    /** Reads the rows of a kind after a name. Databases sort kinds in different ways. */
+    /** Reads the rows after a name. */
     private List<Row> page(RosterId first, String after, int size) {
         List<Row> unqueryable = new ArrayList<>();
         RowMapper<Row> reader = (result, index) -> {
@@ -376,9 +377,7 @@ class WorkerTable extends Database implements StoreTable {
         if (!unqueryable.isEmpty()) {
             makeQueryable(unqueryable);
         }
-        return page.stream()
-                .filter(row -> row.roster().kind().equals(first.kind()))
-                .toList();
+        return page;
     }
 
     /** Rewrites states that {@code jsonb} refuses, which an earlier version has saved, unless they have changed meanwhile. */
