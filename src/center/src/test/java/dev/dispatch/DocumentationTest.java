@@ -179,6 +179,7 @@ class DocumentationTest {
     void configurationHasTheSettingsAndDefaultsOfACenter() {
         Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
         settings.putAll(settings("dispatch", CenterProperties.class));
+        settings.keySet().removeAll(List.of("dispatch.store.data-source", "dispatch.store.initialize-schema"));
 
         assertThat(documentedSettings("center/configuration.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }

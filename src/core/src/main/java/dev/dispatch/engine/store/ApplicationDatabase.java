@@ -180,6 +180,12 @@ public final class ApplicationDatabase {
             if (dialect == null) {
                 dialect = dialect(connection.getMetaData());
             }
+            // The store must not see the outbox of open transactions. The other two databases never show it
+            if (dialect != Dialect.POSTGRESQL
+                    && dialect != Dialect.SQLITE
+                    && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            }
             return connection;
         } catch (SQLException | RuntimeException e) {
             JdbcUtils.closeConnection(connection);

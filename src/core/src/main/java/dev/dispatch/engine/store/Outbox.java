@@ -39,7 +39,7 @@ public final class Outbox {
             (SELECT w.enlisted_at FROM dispatch_workers w \
             WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name AND w.ended_at IS NOT NULL) AS last_gone \
             FROM dispatch_outbox o WHERE o.kind IN (:kinds) AND o.roster IN (:keys) AND o.name NOT IN (:skipped) \
-            ORDER BY o.id LIMIT\s""";
+            ORDER BY o.id""";
 
     /**
      * A row as it was read.
@@ -82,8 +82,11 @@ public final class Outbox {
 
     /** Writes and commits a row if others of its worker are there, and returns whether it did. For a thread without a transaction. */
     public boolean addBehindOthers(OutboxRow row) {
-        String select = "SELECT id FROM dispatch_outbox WHERE kind = ? AND name = ? LIMIT 1";
-        if (jdbc.queryForList(select, row.roster().kind(), row.worker().name()).isEmpty()) {
+        String select = "SELECT count(*) FROM dispatch_outbox WHERE kind = ? AND name = ?";
+        if (Objects.equals(
+                jdbc.queryForObject(
+                        select, Long.class, row.roster().kind(), row.worker().name()),
+                0L)) {
             return false;
         }
         // Not on a connection that is bound to this thread: its transaction may be over, or belong to another manager
@@ -114,14 +117,14 @@ public final class Outbox {
     }
 
     /** The first rows of these rosters, without those of some names. One statement reads them, so no row of a name overtakes another. */
-    static List<Committed> first(JdbcTemplate jdbc, Set<RosterId> rosters, Set<String> skipped, int limit) {
-        return JdbcClient.create(jdbc)
-                .sql(SELECT + limit)
+    static List<Committed> first(Database store, Set<RosterId> rosters, Set<String> skipped, int limit) {
+        return store.query(jdbc -> JdbcClient.create(jdbc)
+                .sql(SELECT + store.dialect().limit(limit))
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
-                .param("skipped", skipped.isEmpty() ? Set.of("") : skipped)
+                .param("skipped", skipped.isEmpty() ? Set.of(" ") : skipped)
                 .query((row, index) -> read(row))
-                .list();
+                .list());
     }
 
     /** The names that have rows, by roster. */

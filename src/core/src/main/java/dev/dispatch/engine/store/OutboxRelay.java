@@ -97,8 +97,7 @@ public final class OutboxRelay {
         if (skipped.size() > MAX_SKIPPED || Math.abs(polledAt - skippedAt) >= POLL_MILLIS / 2) {
             skipped.clear();
         }
-        List<Outbox.Committed> page =
-                writable.isEmpty() ? List.of() : database.query(jdbc -> Outbox.first(jdbc, writable, skipped, PAGE));
+        List<Outbox.Committed> page = writable.isEmpty() ? List.of() : Outbox.first(database, writable, skipped, PAGE);
         Map<Name, Queue<Outbox.Committed>> rows = new LinkedHashMap<>();
         page.forEach(each -> rows.computeIfAbsent(
                         new Name(each.row().roster(), each.row().worker().name()), name -> new ArrayDeque<>())

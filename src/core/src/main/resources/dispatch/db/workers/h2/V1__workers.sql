@@ -46,3 +46,4 @@ CREATE TABLE IF NOT EXISTS dispatch_outbox (
     schedule BIGINT NOT NULL,
     trace VARCHAR_CASESENSITIVE
 );
+CREATE INDEX IF NOT EXISTS dispatch_outbox_name ON dispatch_outbox (name);

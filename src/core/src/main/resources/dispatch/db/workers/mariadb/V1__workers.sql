@@ -44,5 +44,6 @@ CREATE TABLE IF NOT EXISTS dispatch_outbox (
     state LONGTEXT, -- JSON
     next_turn_at BIGINT NOT NULL, -- of a new worker
     schedule BIGINT NOT NULL,
-    trace LONGTEXT
+    trace LONGTEXT,
+    INDEX dispatch_outbox_name (name)
 ) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin;

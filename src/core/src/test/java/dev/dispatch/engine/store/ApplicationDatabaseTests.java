@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,6 +25,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -39,6 +43,8 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The contract that each database of an application keeps: its users, schemas and bad days. {@link WorkerTableTests} has its rows. */
 class ApplicationDatabaseTests {
@@ -164,6 +170,49 @@ class ApplicationDatabaseTests {
                                         "dispatch_outbox")),
                                 "Eve")))
                 .contains("the user must be allowed");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void outboxShowsCommittedRowsUntilTheirWorkersAreSaved(TestDatabase database) {
+        HikariDataSource pool = pool(database.create(folder));
+        pool.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED");
+        WorkerTable table = opened(pool);
+        Outbox outbox = new Outbox(table, pool);
+        Function<String, OutboxRow> row = name -> new OutboxRow(
+                0,
+                SITES,
+                OutboxRow.Operation.PUT,
+                1,
+                WorkerRoster.Result.ofNew(
+                        name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3)));
+        Function<Set<String>, List<OutboxRow>> rows = skipped -> Outbox.first(table, Set.of(SITES), skipped, 9).stream()
+                .map(Outbox.Committed::row)
+                .toList();
+        TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
+        transaction.executeWithoutResult(
+                status -> Stream.of("ada", "Ada", "Adá").map(row).forEach(outbox::add));
+
+        assertThat(outbox.addBehindOthers(row.apply("ADA"))).isFalse();
+        assertThat(outbox.addBehindOthers(row.apply("Ada"))).isTrue();
+        List<OutboxRow> committed = rows.apply(Set.of("ada"));
+        assertThat(committed).map(each -> each.worker().name()).containsExactly("Ada", "Adá", "Ada");
+        assertThat(committed.get(0).worker().state())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("\"🦸\"");
+        Runnable save = () -> table.save(
+                Map.of(SITES, List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))),
+                Map.of(SITES, committed.stream().map(OutboxRow::receipt).toList()));
+        if (database == TestDatabase.SQLITE) { // has one writer at a time
+            save.run();
+        }
+        transaction.executeWithoutResult(open -> {
+            outbox.add(row.apply("Uncommitted"));
+            if (database != TestDatabase.SQLITE) {
+                save.run();
+            }
+            assertThat(rows.apply(Set.of())).map(each -> each.worker().name()).containsExactly("ada");
+        });
     }
 
     @ParameterizedTest

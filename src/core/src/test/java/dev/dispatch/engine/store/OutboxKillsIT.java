@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.MysqlServer;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +44,8 @@ class OutboxKillsIT {
     }
 
     static Stream<String> databases() {
-        return Stream.of(PostgresqlServer.shared().createDatabase());
+        Stream<String> postgresql = Stream.of(PostgresqlServer.shared().createDatabase());
+        return IS_FULL ? Stream.concat(postgresql, Stream.of(MysqlServer.mysql().createDatabase())) : postgresql;
     }
 
     @AfterEach
