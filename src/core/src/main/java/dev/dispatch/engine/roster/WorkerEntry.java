@@ -86,8 +86,14 @@ public record WorkerEntry(
      * @param token unique; only its result is committed
      * @param process where it runs
      * @param since when the process got it
+     * @param trace see {@link WorkerRoster.Result#ofNew}; null after the first turn
      */
-    public record Attempt(long token, UUID process, long dueAt, long since) {}
+    public record Attempt(
+            long token,
+            UUID process,
+            long dueAt,
+            long since,
+            @Nullable String trace) {}
 
     /**
      * When a worker is due, and why. Times are in epoch milliseconds.

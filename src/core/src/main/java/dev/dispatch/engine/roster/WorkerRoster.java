@@ -38,7 +38,7 @@ public final class WorkerRoster extends Roster {
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
-    /** The heap for one copy of a worker without its name and state, and for a tombstone or the answer to a command. */
+    /** The heap for one copy of a worker without its name and state, and for a tombstone, a trace or the answer to a command. */
     private static final int WORKER_BYTES = 200;
 
     private static final int ENTRY_BYTES = 150;
@@ -47,6 +47,9 @@ public final class WorkerRoster extends Roster {
 
     /** The running attempts of workers that were terminated, by name. */
     private final Map<String, Attempt> orphans = new TreeMap<>();
+
+    /** The traces of workers that have not completed a turn yet, by name. Best effort: a merge and a cold start lose them. */
+    private final Map<String, String> traces = new TreeMap<>();
 
     /** The first token of the latest exchange, by process. An earlier one can arrive later, and must change nothing. */
     private final Map<UUID, Long> exchanges = new TreeMap<>();
@@ -118,9 +121,27 @@ public final class WorkerRoster extends Roster {
             Deadline next,
             String failure,
             Outcome outcome,
-            int tookMillis) {
+            int tookMillis,
+            @Nullable String trace) {
+        /** A result without a trace. */
+        public Result(
+                String name,
+                long token,
+                byte @Nullable [] state,
+                Deadline next,
+                String failure,
+                Outcome outcome,
+                int tookMillis) {
+            this(name, token, state, next, failure, outcome, tookMillis, null);
+        }
+
         public static Result ofNew(String name, byte[] state, Deadline first) {
-            return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0);
+            return ofNew(name, state, first, null);
+        }
+
+        /** {@code trace} is the trace context of the caller, which the first turn continues. */
+        public static Result ofNew(String name, byte[] state, Deadline first, @Nullable String trace) {
+            return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0, trace);
         }
 
         /** For {@link #reschedule}. */
@@ -138,6 +159,7 @@ public final class WorkerRoster extends Roster {
      *
      * @param lengths of the states, or, without one, minus the ordinal of the outcome
      * @param states one after the other
+     * @param traces empty if no result has one
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record Results(
@@ -149,7 +171,8 @@ public final class WorkerRoster extends Roster {
             String[] failures,
             int[] tookMillis,
             int[] lengths,
-            byte[] states) {
+            byte[] states,
+            @Nullable String[] traces) {
         private static final Outcome[] OUTCOMES = Outcome.values();
 
         public static Results of(List<Result> results) {
@@ -168,7 +191,10 @@ public final class WorkerRoster extends Roster {
                     results.stream().map(Result::failure).toArray(String[]::new),
                     results.stream().mapToInt(Result::tookMillis).toArray(),
                     results.stream().mapToInt(Results::length).toArray(),
-                    states.toByteArray());
+                    states.toByteArray(),
+                    results.stream().allMatch(result -> result.trace() == null)
+                            ? new String[0]
+                            : results.stream().map(Result::trace).toArray(String[]::new));
         }
 
         private static int length(Result result) {
@@ -188,7 +214,8 @@ public final class WorkerRoster extends Roster {
                         new Deadline(nextTurnAt[i], schedules[i], plannedAt[i]),
                         failures[i],
                         OUTCOMES[Math.max(0, -lengths[i])],
-                        tookMillis[i]));
+                        tookMillis[i],
+                        traces.length == 0 ? null : traces[i]));
             }
         }
     }
@@ -224,6 +251,7 @@ public final class WorkerRoster extends Roster {
      * What a copy has besides its {@link RosterSnapshot}.
      *
      * @param orphans the names of terminated workers of which an attempt still runs
+     * @param traced the names of workers that have one of the {@code traces}
      * @param processes those that exchange with the roster, with the first token of the latest {@code exchanges}
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
@@ -231,6 +259,8 @@ public final class WorkerRoster extends Roster {
             WorkerEntry[] entries,
             String[] orphans,
             Attempt[] attempts,
+            String[] traced,
+            String[] traces,
             UUID[] processes,
             long[] exchanges,
             Receipt[] receipts,
@@ -264,6 +294,9 @@ public final class WorkerRoster extends Roster {
         for (int i = 0; i < extras.orphans().length; i++) {
             restored.orphans.put(extras.orphans()[i], extras.attempts()[i]);
         }
+        for (int i = 0; i < extras.traced().length; i++) {
+            restored.traces.put(extras.traced()[i], extras.traces()[i]);
+        }
         for (int i = 0; i < extras.processes().length; i++) {
             restored.exchanges.put(extras.processes()[i], extras.exchanges()[i]);
         }
@@ -278,6 +311,8 @@ public final class WorkerRoster extends Roster {
                 Arrays.copyOf(workers.entries, workers.size()),
                 orphans.keySet().toArray(String[]::new),
                 orphans.values().toArray(Attempt[]::new),
+                traces.keySet().toArray(String[]::new),
+                traces.values().toArray(String[]::new),
                 exchanges.keySet().toArray(UUID[]::new),
                 exchanges.values().stream().mapToLong(Long::longValue).toArray(),
                 receipts.keySet().toArray(Receipt[]::new),
@@ -293,6 +328,7 @@ public final class WorkerRoster extends Roster {
 
     @Override
     protected void beforeTermination(int slot) {
+        traces.remove(workers.name[slot]);
         Attempt attempt = workers.entries[slot].attempt();
         if (attempt != null) {
             orphans.put(workers.name[slot], attempt);
@@ -324,6 +360,9 @@ public final class WorkerRoster extends Roster {
         newcomers.forEach(each -> byName.putIfAbsent(each.name(), each));
         return enlist(command, byName.keySet(), now, (name, at) -> {
             Result given = Objects.requireNonNull(byName.get(name));
+            if (given.trace() != null) {
+                traces.put(name, given.trace());
+            }
             WorkerEntry first = new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now);
             return new WorkerSnapshot(name, first, at, 0, given.next().at(), 0, null);
         });
@@ -394,7 +433,7 @@ public final class WorkerRoster extends Roster {
         long failing = 0;
         long paused = 0;
         long bytes = (long) ENTRY_BYTES
-                * (tombstones(Tombstone.Cause.TERMINATED).entries.size() + processed.entries.size());
+                * (tombstones(Tombstone.Cause.TERMINATED).entries.size() + processed.entries.size() + traces.size());
         for (int slot = 0; slot < workers.size(); slot++) {
             WorkerEntry entry = workers.entries[slot];
             failing += entry.isFailing() ? 1 : 0;
@@ -581,8 +620,12 @@ public final class WorkerRoster extends Roster {
         List<WorkerSnapshot> due = new ArrayList<>(count);
         for (int place = 0; place < count; place++) {
             int slot = ready[place];
-            workers.entries[slot] = workers.entries[slot].running(
-                    new Attempt(exchange.firstToken() + place, exchange.process(), workers.nextTurnAt[slot], now));
+            workers.entries[slot] = workers.entries[slot].running(new Attempt(
+                    exchange.firstToken() + place,
+                    exchange.process(),
+                    workers.nextTurnAt[slot],
+                    now,
+                    traces.get(workers.name[slot])));
             due.add(workers.saved(slot));
         }
         return new Answer(due, revoked(running), next, waitingSince, suspects > 0);
@@ -650,6 +693,9 @@ public final class WorkerRoster extends Roster {
         if (result.outcome() == Outcome.OUT_OF_MEMORY) {
             lose(slot, entry, attempt, now);
             return;
+        }
+        if (!result.isFailure()) {
+            traces.remove(result.name());
         }
         if (result.outcome() == Outcome.FINISHED) {
             end(slot, Tombstone.Cause.TERMINATED, Math.max(now, workers.enlistedAt[slot]));

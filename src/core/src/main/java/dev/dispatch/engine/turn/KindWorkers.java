@@ -87,9 +87,10 @@ public class KindWorkers<S> implements Workers<S> {
     public long enlist(Map<String, S> states) {
         onCommit.noticePlainCall("enlist");
         long now = clock.millis();
+        String trace = kind.trace();
         List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
         IntFunction<WorkerRoster.Result> encode =
-                place -> newcomer(entries.get(place), now, (double) place / entries.size());
+                place -> newcomer(entries.get(place), now, (double) place / entries.size(), trace);
         List<WorkerRoster.Result> first = new ArrayList<>();
         List<String> names = new ArrayList<>();
         long bytes = 0;
@@ -121,7 +122,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     /** Checks and encodes a new worker. */
     WorkerRoster.Result newcomer(String name, S state) {
-        return newcomer(new AbstractMap.SimpleEntry<>(name, state), clock.millis(), 0);
+        return newcomer(new AbstractMap.SimpleEntry<>(name, state), clock.millis(), 0, kind.trace());
     }
 
     /** Checks and normalizes the name of a new worker. */
@@ -130,13 +131,13 @@ public class KindWorkers<S> implements Workers<S> {
         return naming(name, () -> new WorkerName(name).value());
     }
 
-    private WorkerRoster.Result newcomer(Map.Entry<String, S> entry, long now, double place) {
+    private WorkerRoster.Result newcomer(Map.Entry<String, S> entry, long now, double place, @Nullable String trace) {
         String name = checked(entry.getKey());
         S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + name + " is null");
         return naming(
                 name,
                 () -> WorkerRoster.Result.ofNew(
-                        name, kind.write(state), kind.timing(state).afterEnlistment(now, place)));
+                        name, kind.write(state), kind.timing(state).afterEnlistment(now, place), trace));
     }
 
     /** Adds the name of the worker to the message of a failed check. */

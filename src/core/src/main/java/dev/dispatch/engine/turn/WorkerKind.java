@@ -13,14 +13,26 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One kind of workers, as this instance knows it.
  *
  * @param worker the bean, which may need {@link Workers} itself
  */
-public record WorkerKind<S>(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
+public record WorkerKind<S>(
+        String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings, Traces traces) {
     private static final VarHandle TIMING = timingOfSchedule();
+
+    /** A kind that nobody observes. */
+    public WorkerKind(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
+        this(name, worker, codec, settings, Traces.NONE);
+    }
+
+    /** The trace context of the calling thread, for {@code WorkerRoster.Result.ofNew}; null without a trace. */
+    public @Nullable String trace() {
+        return traces.current();
+    }
 
     private static VarHandle timingOfSchedule() {
         try {

@@ -85,6 +85,43 @@ class WorkerRosterTests {
         return new String(task(name).state(), StandardCharsets.UTF_8);
     }
 
+    private void enlistTraced(String name, String trace) {
+        roster.enlist(UUID.randomUUID(), Results.of(List.of(Result.ofNew(name, state("new"), due(now), trace))), now);
+    }
+
+    @Test
+    void eachAttemptOfTheFirstTurnGetsTheTraceAndNoLaterOne() {
+        enlistTraced("Ada", "first");
+        enlistTraced("Ada", "of a taken name");
+        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+
+        long token = begin(GOTHAM);
+        assertThat(task("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
+        exchange(GOTHAM, 0, List.of(new Result("Ada", token, null, due(now), "down", WorkerRoster.Outcome.FAILED, 7)));
+        token = begin(GOTHAM);
+        assertThat(task("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
+        exchange(GOTHAM, 0, List.of(success("Ada", token, "done", now)));
+        begin(GOTHAM);
+
+        assertThat(task("Ada").attempt()).returns(null, WorkerEntry.Attempt::trace);
+        assertThat(roster.extras().traces()).isEmpty();
+    }
+
+    @Test
+    void traceEndsWithItsWorker() {
+        enlistTraced("Ada", "finishes");
+        exchange(
+                GOTHAM,
+                0,
+                List.of(new Result("Ada", begin(GOTHAM), null, due(now), "", WorkerRoster.Outcome.FINISHED, 7)));
+        enlistTraced("Bob", "is terminated");
+        assertThat(roster.extras().traces()).containsExactly("is terminated");
+
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
+
+        assertThat(roster.extras().traces()).isEmpty();
+    }
+
     @Test
     void oneAttemptRunsAtATimeAndOnlyItsResultCounts() {
         enlist("Ada");
