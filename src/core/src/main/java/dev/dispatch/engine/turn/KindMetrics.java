@@ -5,27 +5,23 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The meters of a kind at this instance. Also logs failures, and which setting makes turns late. */
+/** The meters of a kind at this instance. Also logs which setting makes turns late. */
 final class KindMetrics {
     private static final long LATE_MILLIS = 5_000;
     private static final long WARN_MILLIS = 60_000;
     private static final long WINDOW_MILLIS = 40_000;
 
-    /** In a minute. If a service is down, thousands may fail. */
-    private static final int LOGGED_FAILURES = 10;
-
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final Meters meters;
     private final String kind;
-    private final WorkerSettings settings;
+
     private final LongConsumer completed;
     private final LongConsumer failed;
     private final Runnable timeouts;
@@ -39,14 +35,12 @@ final class KindMetrics {
     private volatile int running;
     private long latestMillis;
     private long warnedAt;
-    private long failuresSince;
-    private int failures;
 
     /** {@code workers} counts those that live here. */
     KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
         this.meters = meters;
         this.kind = kind.name();
-        this.settings = kind.settings();
+
         this.completed = turns("completed");
         this.failed = turns("failed");
         this.timeouts = meters.counter(
@@ -84,35 +78,10 @@ final class KindMetrics {
     }
 
     void count(RunningTurn<?> turn, long now) {
-        WorkerRoster.Result result = turn.result();
-        (result.isFailure() ? failed : completed).accept(turn.nanos());
+        (turn.result().isFailure() ? failed : completed).accept(turn.nanos());
         latestMillis = Math.max(latestMillis, turn.lateness(now));
-        boolean isTimedOut =
-                TimeUnit.NANOSECONDS.toMillis(turn.nanos()) > settings.timeout().toMillis();
-        if (isTimedOut) {
+        if (turn.isTimedOut()) {
             timeouts.run();
-        }
-        if (result.isFailure()) {
-            logTrouble(turn.name(), "failed: " + result.failure(), now);
-        } else if (isTimedOut) {
-            logTrouble(
-                    turn.name(),
-                    "took %d ms, longer than dispatch.workers.%s.timeout; it ended normally, so its result counts"
-                            .formatted(result.tookMillis(), kind),
-                    now);
-        }
-    }
-
-    private void logTrouble(String name, String trouble, long now) {
-        if (Math.abs(now - failuresSince) > WARN_MILLIS) {
-            failuresSince = now;
-            failures = 0;
-        }
-        failures++;
-        if (failures <= LOGGED_FAILURES) {
-            log.warn("A turn of {} ({}) {}", name, kind, trouble);
-        } else if (failures == LOGGED_FAILURES + 1) {
-            log.warn("More turns of {} fail or time out; the next ones are logged in a minute", kind);
         }
     }
 

@@ -16,15 +16,15 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.core.NestedExceptionUtils;
 
 /** An attempt of a worker's turn. It runs in one thread; others may interrupt it. */
 final class RunningTurn<S> implements Turn {
     private static final ThreadLocal<@Nullable RunningTurn<?>> CURRENT = new ThreadLocal<>();
-    private static final int MAX_MESSAGE = 1_000;
+
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
@@ -40,6 +40,8 @@ final class RunningTurn<S> implements Turn {
     private boolean cancelled;
     private boolean isStuck;
     private long nanos;
+    private boolean wasAttempted;
+    private @Nullable String id;
 
     /** When the attempt began, in epoch milliseconds; 0 before. */
     private volatile long beganAt;
@@ -76,6 +78,24 @@ final class RunningTurn<S> implements Turn {
         return nanos;
     }
 
+    boolean isTimedOut() {
+        return TimeUnit.NANOSECONDS.toMillis(nanos) > kind.settings().timeout().toMillis();
+    }
+
+    boolean wasAttempted() {
+        return wasAttempted;
+    }
+
+    boolean hasResult() {
+        return result != null;
+    }
+
+    /** The trace that has enlisted the worker; null without one, and after the first turn. */
+    @Nullable
+    String trace() {
+        return attempt.trace();
+    }
+
     /** Only after the attempt has ended. */
     WorkerRoster.Result result() {
         return Objects.requireNonNull(result);
@@ -99,6 +119,14 @@ final class RunningTurn<S> implements Turn {
         if (!begin()) {
             return false;
         }
+        kind.observer().observe(this);
+        return true;
+    }
+
+    /** Calls the worker and sets the result. Returns why the attempt failed; null if it did not. */
+    @Nullable
+    Causes attempt() {
+        wasAttempted = true;
         Decoded<S> before = null;
         try {
             before = kind.codec().read(entry.state());
@@ -114,17 +142,13 @@ final class RunningTurn<S> implements Turn {
                 Deadline next = delay != null ? timing.afterDelay(delay, now) : timing.afterTurn(deadline(), now);
                 end(Outcome.COMPLETED, state, next, "");
             }
+            return null;
         } catch (Throwable failure) {
-            log.debug(
-                    "A turn of {} ({}) failed",
-                    worker.name(),
-                    kind.name(),
-                    failure); // KindMetrics warns without a trace
             long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline(), clock.millis());
-            boolean isFatal = NestedExceptionUtils.getMostSpecificCause(failure) instanceof OutOfMemoryError;
-            end(isFatal ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), message(failure));
+            Causes causes = Causes.of(failure);
+            end(causes.isOutOfMemory() ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), message(causes));
+            return causes;
         }
-        return true;
     }
 
     private Deadline deadline() {
@@ -196,15 +220,8 @@ final class RunningTurn<S> implements Turn {
         result = new WorkerRoster.Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
     }
 
-    private synchronized String message(Throwable failure) {
-        String text = interruption != null
-                ? interruption
-                : failure.getMessage() == null
-                        ? failure.getClass().getName()
-                        : failure.getClass().getSimpleName() + ": " + failure.getMessage();
-        String line =
-                text.strip().replaceAll("\\s*\\R\\s*", "; ").replaceAll("\\p{Cc}", " "); // PostgreSQL refuses U+0000
-        return line.length() <= MAX_MESSAGE ? line : line.substring(0, MAX_MESSAGE) + "…";
+    private synchronized String message(Causes causes) {
+        return interruption != null ? interruption : causes.message();
     }
 
     /** Interrupts the attempt once, now or when it begins. */
@@ -224,10 +241,12 @@ final class RunningTurn<S> implements Turn {
 
     @Override
     public String id() {
-        String turn = "%s/%s/%d/%d".formatted(kind.name(), worker.name(), worker.enlistedAt(), worker.turns());
-        String edit = entry.edit() == 0 ? "" : "#" + entry.edit();
-        return UUID.nameUUIDFromBytes((turn + edit).getBytes(StandardCharsets.UTF_8))
-                .toString();
+        if (id == null) {
+            String edit = entry.edit() == 0 ? "" : "#" + entry.edit();
+            String turn = kind.name() + "/" + worker.name() + "/" + worker.enlistedAt() + "/" + worker.turns() + edit;
+            id = UUID.nameUUIDFromBytes(turn.getBytes(StandardCharsets.UTF_8)).toString();
+        }
+        return id;
     }
 
     @Override

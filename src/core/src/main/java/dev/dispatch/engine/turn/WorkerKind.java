@@ -9,6 +9,7 @@ import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import io.micrometer.observation.ObservationRegistry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Objects;
@@ -21,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  * @param worker the bean, which may need {@link Workers} itself
  */
 public record WorkerKind<S>(
-        String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings, Traces traces) {
+        String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings, TurnObserver observer) {
     private static final VarHandle TIMING = timingOfSchedule();
 
     /** A kind that nobody observes. */
     public WorkerKind(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
-        this(name, worker, codec, settings, Traces.NONE);
+        this(name, worker, codec, settings, new TurnObserver(name, () -> ObservationRegistry.NOOP, Traces.NONE));
     }
 
     /** The trace context of the calling thread, for {@code WorkerRoster.Result.ofNew}; null without a trace. */
     public @Nullable String trace() {
-        return traces.current();
+        return observer.traces().current();
     }
 
     private static VarHandle timingOfSchedule() {

@@ -1,0 +1,83 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.worker.Workers;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the troubles of a kind's turns at a limited rate: if a service is down, thousands may fail. Thread-safe. */
+final class FailureLog {
+    /** In a minute. Lines with a stack trace count separately, so that a flood of known failures does not hide a new one. */
+    private static final int LINES = 10;
+
+    private static final int REMEMBERED_CAUSES = 1_000;
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final String LINE = "A turn of {} ({}) {}";
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final String kind;
+    private final LongSupplier nanos;
+
+    /** The fingerprints of the causes whose stack trace is in the log, the oldest first. */
+    private final Set<Long> known = new LinkedHashSet<>();
+
+    private long minuteSince;
+    private long lines;
+    private int stackTraces;
+
+    FailureLog(String kind, LongSupplier nanos) {
+        this.kind = kind;
+        this.nanos = nanos;
+        this.minuteSince = nanos.getAsLong();
+    }
+
+    /** Adds the stack trace the first time that these causes occur. */
+    void log(String worker, String trouble, Causes causes) {
+        if (causes.isPrintable() && admitsStackTrace(causes.fingerprint())) {
+            log.warn(LINE, worker, kind, trouble, causes.failure());
+            return;
+        }
+        log(worker, trouble);
+        if (causes.isPrintable()) {
+            log.debug("A turn of {} ({}) failed", worker, kind, causes.failure());
+        }
+    }
+
+    void log(String worker, String trouble) {
+        long line = countLine();
+        if (line <= LINES) {
+            log.warn(LINE, worker, kind, trouble);
+        } else if (line == LINES + 1) {
+            log.warn("More turns of {} fail or time out; the next ones are logged in a minute", kind);
+        }
+    }
+
+    private synchronized long countLine() {
+        renewLimits();
+        return ++lines;
+    }
+
+    private synchronized boolean admitsStackTrace(long fingerprint) {
+        renewLimits();
+        if (stackTraces == LINES || !known.add(fingerprint)) {
+            return false;
+        }
+        if (known.size() > REMEMBERED_CAUSES) {
+            known.remove(known.iterator().next());
+        }
+        stackTraces++;
+        return true;
+    }
+
+    private void renewLimits() {
+        long now = nanos.getAsLong();
+        if (now - minuteSince > MINUTE_NANOS) {
+            minuteSince = now;
+            lines = 0;
+            stackTraces = 0;
+        }
+    }
+}

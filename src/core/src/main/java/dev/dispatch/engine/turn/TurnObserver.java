@@ -1,0 +1,96 @@
+package dev.dispatch.engine.turn;
+
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import java.util.function.Supplier;
+import org.slf4j.MDC;
+
+/** Shows the attempts of a kind to the tools of the application: as observations, in the MDC, and in the log if they fail. Thread-safe. */
+public final class TurnObserver {
+    /** Micrometer makes timers of this name, so it must differ from the meters of {@link KindMetrics}. */
+    private static final String OBSERVATION = "dispatch.turn";
+
+    private static final String KIND = "worker.kind";
+    private static final String NAME = "worker.name";
+    private static final String TURN = "turn.id";
+
+    private final String kind;
+    private final String spanName;
+    private final Supplier<ObservationRegistry> registry;
+    private final Traces traces;
+    private final FailureLog failures;
+
+    /** Asks for the registry only in a turn: its handlers may need the workers. */
+    public TurnObserver(String kind, Supplier<ObservationRegistry> registry, Traces traces) {
+        this.kind = kind;
+        this.spanName = "turn " + kind;
+        this.registry = registry;
+        this.traces = traces;
+        this.failures = new FailureLog(kind, System::nanoTime);
+    }
+
+    Traces traces() {
+        return traces;
+    }
+
+    /** Makes the attempt exactly once, also if a handler of observations fails. */
+    void observe(RunningTurn<?> turn) {
+        MDC.put(KIND, kind);
+        MDC.put(NAME, turn.name());
+        MDC.put(TURN, turn.id());
+        try {
+            Observation observation = start(turn);
+            try {
+                observation.scoped(() -> attempt(turn, observation));
+            } finally {
+                observation.stop();
+            }
+        } catch (RuntimeException | LinkageError | StackOverflowError e) {
+            if (turn.wasAttempted() && !turn.hasResult()) {
+                throw e;
+            }
+            Causes causes = Causes.of(e);
+            failures.log(turn.name(), "could not be observed, and counts all the same: " + causes.message(), causes);
+            if (!turn.wasAttempted()) {
+                attempt(turn, Observation.NOOP);
+            }
+        } finally {
+            MDC.remove(KIND);
+            MDC.remove(NAME);
+            MDC.remove(TURN);
+        }
+    }
+
+    private Observation start(RunningTurn<?> turn) {
+        Observation observation = Observation.createNotStarted(OBSERVATION, registry.get());
+        if (observation.isNoop()) {
+            return observation.start();
+        }
+        observation
+                .contextualName(spanName)
+                .lowCardinalityKeyValue("kind", kind)
+                .highCardinalityKeyValue(NAME, turn.name())
+                .highCardinalityKeyValue(TURN, turn.id());
+        String trace = turn.trace();
+        if (trace == null) {
+            observation.start();
+        } else {
+            traces.continueIn(trace, observation::start);
+        }
+        return observation;
+    }
+
+    private void attempt(RunningTurn<?> turn, Observation observation) {
+        Causes causes = turn.attempt();
+        observation.lowCardinalityKeyValue("outcome", causes == null ? "completed" : "failed");
+        if (causes != null) {
+            failures.log(turn.name(), "failed: " + turn.result().failure(), causes);
+            observation.error(causes.failure());
+        } else if (turn.isTimedOut()) {
+            failures.log(
+                    turn.name(),
+                    "took %d ms, longer than dispatch.workers.%s.timeout; it ended normally, so its result counts"
+                            .formatted(turn.result().tookMillis(), kind));
+        }
+    }
+}
