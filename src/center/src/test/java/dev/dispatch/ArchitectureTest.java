@@ -20,6 +20,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.TestWorkers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -96,8 +97,9 @@ class ArchitectureTest {
                 .consideringOnlyDependenciesInLayers()
                 .ensureAllClassesAreContainedInArchitectureIgnoring(
                         "dev.dispatch.center", "dev.dispatch.registry.protocol")
-                // Users find it beside the types that they test
-                .ignoreDependency(equivalentTo(TestWorkers.class), alwaysTrue());
+                // Users find these beside the types that they test
+                .ignoreDependency(equivalentTo(TestWorkers.class), alwaysTrue())
+                .ignoreDependency(equivalentTo(AutoConfigureTestWorkers.class), alwaysTrue());
         for (String name : BOTTOM_UP) {
             packages = packages.layer(name).definedBy("dev.dispatch." + name);
         }

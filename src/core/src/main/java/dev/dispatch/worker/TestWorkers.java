@@ -1,6 +1,7 @@
 package dev.dispatch.worker;
 
 import dev.dispatch.engine.turn.KindWorkers;
+import dev.dispatch.engine.turn.ManualClock;
 import dev.dispatch.engine.turn.ManualRoster;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,10 +17,10 @@ import tools.jackson.databind.json.JsonMapper;
  * }</pre>
  *
  * <p>Workers should read the time from {@link Turn#dueAt}. A turn that fails is retried as in production; {@link Status#lastFailure} says
- * why.
+ * why. {@link AutoConfigureTestWorkers} provides this class in a Spring test.
  */
 public final class TestWorkers<S> extends KindWorkers<S> {
-    private final ManualRoster<S> roster;
+    private final ManualClock clock;
 
     /** With Jackson's default mapper, and the modules on the class path. */
     public TestWorkers(Worker<S> worker, Class<S> state, Instant start) {
@@ -28,21 +29,22 @@ public final class TestWorkers<S> extends KindWorkers<S> {
 
     /** With the mapper of the application, for states that need its settings or serializers. */
     public TestWorkers(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
-        this(new ManualRoster<>(worker, state, start, mapper));
+        this(ManualRoster.of(worker, state, start, mapper));
     }
 
+    /** Also for {@link AutoConfigureTestWorkers}, by reflection. */
     private TestWorkers(ManualRoster<S> roster) {
-        super(roster.kind(), roster, roster::now);
-        this.roster = roster;
+        super(roster.kind(), roster, roster.clock()::now);
+        this.clock = roster.clock();
     }
 
     /** The present time of the test. */
     public Instant now() {
-        return roster.now();
+        return clock.now();
     }
 
     /** Advances the clock, and runs each due turn at its deadline. */
     public void pass(Duration time) {
-        roster.pass(time);
+        clock.pass(time);
     }
 }

@@ -13,11 +13,13 @@ import org.springframework.boot.SpringBootVersion;
 /** The dependencies of an application to which a team adds Dispatch. Each has Spring MVC. */
 enum Host {
     MINIMAL(SpringBootVersion.getVersion()),
-    /** Like Spring Petclinic, it has the API of JCache but no provider. */
+    /** Like Spring Petclinic, it has the API of JCache but no provider. Also has the optional libraries of the core. */
     CACHE_API(
             "4.0.0",
             boot("cache"),
             boot("actuator"),
+            "io.micrometer:micrometer-tracing",
+            "com.zaxxer:HikariCP",
             "javax.cache:cache-api",
             "com.github.ben-manes.caffeine:caffeine"),
     CACHE_PROVIDER(

@@ -117,6 +117,7 @@ class StarterIT {
                 instance.awaitOutput(TURN + version);
             }
         }
+        assertThat(get(instances.get(0), "/actuator/health/dispatch")).contains("\"kinds\":{\"counter\":");
     }
 
     /** A start takes only some of the paths through the code. */
@@ -180,6 +181,7 @@ class StarterIT {
                 "--server.address=127.0.0.1",
                 "--server.port=" + port(programs.size()),
                 "--spring.cache.cache-names=pets",
+                "--management.endpoint.health.show-details=always",
                 "--dispatch.cluster.name=host-" + ports,
                 "--dispatch.cluster.port=" + ports));
         Program program = Program.java(folder, arguments);

@@ -5,29 +5,20 @@ import dev.dispatch.engine.cluster.MicrometerMeters;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.settings.UnknownSettings;
-import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.turn.KindRunner;
+import dev.dispatch.engine.turn.ManualClock;
 import dev.dispatch.engine.turn.WorkerKind;
-import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
-import java.util.LinkedHashMap;
-import java.util.List;
+import java.time.InstantSource;
 import java.util.Map;
-import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.support.AutowireCandidateQualifier;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -38,19 +29,21 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.ResolvableType;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.function.SingletonSupplier;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the {@link Worker} beans of an application, and adds {@link Workers} for each. */
 @AutoConfiguration
 @ConditionalOnBean(Worker.class)
+@ConditionalOnMissingBean(ManualClock.class)
 class WorkersAutoConfiguration {
     private static final String STORE = "dispatch.store.type";
 
@@ -65,16 +58,20 @@ class WorkersAutoConfiguration {
     }
 
     @Bean
+    @Conditional(Enabled.class)
     WorkerEngine workerEngine(ConfigurableApplicationContext application, ObjectProvider<LoggingSystem> logging) {
         LoggingSystem loggers =
                 logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader()));
         silenceHazelcast(loggers);
-        StoreType store =
+        TestIsolation test = new TestIsolation(application.getEnvironment());
+        StoreType chosen =
                 bind(application.getEnvironment(), STORE, StoreType.class).orElse(StoreType.NONE);
+        StoreType store = test.dropsStore() ? StoreType.NONE : chosen;
         ConfigurableEnvironment environment = environment(application, store);
-        bind(environment, "dispatch", DispatchProperties.class); // refuses an invalid setting before anything starts
         AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         context.setEnvironment(environment);
+        test.apply(context);
+        bind(environment, "dispatch", DispatchProperties.class); // refuses an invalid setting before anything starts
         context.registerBean(LoggingSystem.class, () -> loggers);
         boolean hasMicrometer = ClassUtils.isPresent(
                 "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
@@ -124,41 +121,11 @@ class WorkersAutoConfiguration {
     }
 
     @Bean
-    static BeanDefinitionRegistryPostProcessor workersRegistrar() {
-        return registry -> register((ConfigurableListableBeanFactory) registry, registry);
-    }
-
-    private static void register(ConfigurableListableBeanFactory beans, BeanDefinitionRegistry registry) {
+    static WorkersRegistrar workersRegistrar(Environment settings, BeanFactory beans) {
         requireSpringBoot4();
-        // A bean behind a scoped proxy has a second definition, and only that one has its type
-        Map<String, String> definitions = new LinkedHashMap<>();
-        for (String name : beans.getBeanNamesForType(Worker.class, true, false)) {
-            if (ScopedProxyUtils.isScopedTarget(name)) {
-                definitions.put(ScopedProxyUtils.getOriginalBeanName(name), name);
-            } else {
-                definitions.putIfAbsent(name, name);
-            }
-        }
-        List<String> kinds = List.copyOf(definitions.keySet());
-        UnknownSettings.warnInApplication(beans.getBean(Environment.class), kinds, WorkerSettings.class);
-        definitions.forEach((kind, definition) -> {
-            ResolvableType state = beans.getMergedBeanDefinition(definition)
-                    .getResolvableType()
-                    .as(Worker.class)
-                    .getGeneric(0);
-            if (state.resolve() == null) {
-                throw new IllegalStateException(
-                        "The bean '%s' must declare the type of its state, as in Worker<Site>".formatted(kind));
-            }
-            RootBeanDefinition workers = new RootBeanDefinition();
-            workers.setTargetType(ResolvableType.forClassWithGenerics(Workers.class, state));
-            workers.setInstanceSupplier(() -> workers(beans, kind, state));
-            workers.setLazyInit(false); // the engine must know all kinds when it starts
-            workers.addQualifier(new AutowireCandidateQualifier(Qualifier.class, kind));
-            // Ahead-of-time processing cannot generate code for a supplier; this method runs again at the start
-            workers.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
-            registry.registerBeanDefinition(kind + "Workers", workers);
-        });
+        return new WorkersRegistrar(
+                Workers.class,
+                kind -> isEnabled(settings) ? beans.getBean(WorkerEngine.class).add(kind) : refusing(kind));
     }
 
     /** Runs before the application creates its beans, so nothing has touched its database yet. */
@@ -170,16 +137,21 @@ class WorkersAutoConfiguration {
         }
     }
 
-    @SuppressWarnings("unchecked") // the bean has declared its type
-    private static <S> Workers<S> workers(ConfigurableListableBeanFactory beans, String kind, ResolvableType state) {
-        JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
-                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
-        WorkerSettings settings = WorkerSettings.of(Binder.get(beans.getBean(ConfigurableEnvironment.class)), kind);
-        return beans.getBean(WorkerEngine.class)
-                .add(new WorkerKind<>(
-                        kind,
-                        SingletonSupplier.of(() -> (Worker<S>) beans.getBean(kind, Worker.class)),
-                        new StateCodec<>(mapper, mapper.constructType(state.getType())),
-                        settings));
+    private static Workers<?> refusing(WorkerKind<?> kind) {
+        KindRunner<?> runner = new KindRunner<>(kind, InstantSource.system());
+        runner.refuse("The workers of %s cannot be used, as dispatch.enabled=false".formatted(kind.name()));
+        return runner.workers();
+    }
+
+    static boolean isEnabled(Environment settings) {
+        return bind(settings, "dispatch.enabled", Boolean.class).orElse(true);
+    }
+
+    /** Not {@code @ConditionalOnProperty}, which takes {@code off}, {@code no} and {@code 0} for true. */
+    static class Enabled implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return isEnabled(context.getEnvironment());
+        }
     }
 }

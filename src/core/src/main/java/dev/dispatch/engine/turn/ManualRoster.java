@@ -9,7 +9,6 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Worker;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -19,48 +18,57 @@ import java.util.UUID;
 import org.springframework.boot.context.properties.bind.Binder;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The single roster of a unit test. Its turns run in the calling thread, and its clock moves only when the test says so. */
+/** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
 public final class ManualRoster<S> implements RosterAccess {
     private static final UUID PROCESS = new UUID(0, 0);
 
     private final WorkerKind<S> kind;
-    private final WorkerRoster roster = new WorkerRoster();
-    private volatile long now;
+    private final ManualClock clock;
+    private WorkerRoster roster = new WorkerRoster();
     private long nextToken = 1;
 
-    public ManualRoster(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
+    public ManualRoster(WorkerKind<S> kind, ManualClock clock) {
+        this.kind = kind;
+        this.clock = clock;
+        clock.add(this);
+    }
+
+    /** With default settings and a clock of its own. */
+    public static <S> ManualRoster<S> of(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
         WorkerSettings defaults = WorkerSettings.of(new Binder(List.of()), "test");
-        this.kind =
-                new WorkerKind<>("test", () -> worker, new StateCodec<>(mapper, mapper.constructType(state)), defaults);
-        this.now = start.toEpochMilli();
+        StateCodec<S> codec = new StateCodec<>(mapper, mapper.constructType(state));
+        return new ManualRoster<>(new WorkerKind<>("test", () -> worker, codec, defaults), new ManualClock(start));
     }
 
     public WorkerKind<S> kind() {
         return kind;
     }
 
-    public Instant now() {
-        return Instant.ofEpochMilli(now);
+    public ManualClock clock() {
+        return clock;
     }
 
-    /** Advances the clock, and runs each due turn at its deadline. */
-    public void pass(Duration time) {
-        long end = now + time.toMillis();
-        for (long next = roster.nextDueAt(); next <= end; next = roster.nextDueAt()) {
-            now = Math.max(now().toEpochMilli(), next);
-            List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
-                    .map(worker -> new RunningTurn<>(kind, 0, worker, this::now))
-                    .toList();
-            turns.forEach(RunningTurn::run);
-            exchange(0, turns.stream().map(RunningTurn::result).toList());
-        }
-        now = end;
+    long nextDueAt() {
+        return roster.nextDueAt();
+    }
+
+    void takeDueTurns() {
+        List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
+                .map(worker -> new RunningTurn<>(kind, 0, worker, clock::now))
+                .toList();
+        turns.forEach(RunningTurn::run);
+        exchange(0, turns.stream().map(RunningTurn::result).toList());
+    }
+
+    Runnable savepoint() {
+        WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
+        return () -> roster = copy;
     }
 
     private WorkerRoster.Answer exchange(int limit, List<WorkerRoster.Result> results) {
         WorkerRoster.Request request = new WorkerRoster.Request(Set.of(PROCESS), false, limit, true, false);
         WorkerRoster.Answer answer = roster.exchange(new WorkerRoster.Exchange(
-                new Placement(PROCESS, "", now()),
+                new Placement(PROCESS, "", clock.now()),
                 PROCESS,
                 request,
                 nextToken,

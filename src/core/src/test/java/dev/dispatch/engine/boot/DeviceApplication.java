@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 
@@ -62,7 +63,7 @@ class DeviceApplication {
     }
 
     @SuppressWarnings("unchecked") // the name of a bean says its kind
-    static <S> Workers<S> workers(ConfigurableApplicationContext application, String kind) {
+    static <S> Workers<S> workers(ApplicationContext application, String kind) {
         return application.getBean(kind + "Workers", Workers.class);
     }
 

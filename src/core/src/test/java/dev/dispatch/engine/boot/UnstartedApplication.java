@@ -21,7 +21,11 @@ import org.springframework.test.util.ReflectionTestUtils;
 
 /** An application with the kind {@code devices} that reads its settings, but starts no member. */
 @AutoConfigurationPackage
-@ImportAutoConfiguration({WorkersAutoConfiguration.class, WorkersWebConfiguration.class})
+@ImportAutoConfiguration({
+    WorkersAutoConfiguration.class,
+    WorkersWebConfiguration.class,
+    WorkersHealthConfiguration.class
+})
 class UnstartedApplication {
     static SpringApplicationBuilder builder() {
         return new SpringApplicationBuilder(UnstartedApplication.class)
@@ -45,11 +49,15 @@ class UnstartedApplication {
         return environment;
     }
 
+    /** The context of the engine of any application. */
+    static ApplicationContext engine(ApplicationContext application) {
+        return (ApplicationContext) Objects.requireNonNull(
+                ReflectionTestUtils.getField(application.getBean(WorkerEngine.class), "context"));
+    }
+
     /** The settings that the engine would start with. */
     static DispatchProperties properties(ApplicationContext application) {
-        Object context = ReflectionTestUtils.getField(application.getBean(WorkerEngine.class), "context");
-        return Binder.get(((ApplicationContext) Objects.requireNonNull(context)).getEnvironment())
-                .bindOrCreate("dispatch", DispatchProperties.class);
+        return Binder.get(engine(application).getEnvironment()).bindOrCreate("dispatch", DispatchProperties.class);
     }
 
     static WorkerSettings settings(ApplicationContext application, String kind) {

@@ -1,0 +1,21 @@
+package dev.dispatch.engine.boot;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.context.annotation.Bean;
+
+/** Adds the health indicator {@code dispatch} to an application with Spring Boot's health. */
+@AutoConfiguration(after = WorkersAutoConfiguration.class)
+@ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+@ConditionalOnBean(WorkerEngine.class)
+@ConditionalOnEnabledHealthIndicator("dispatch")
+class WorkersHealthConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(name = "dispatchHealthIndicator")
+    DispatchHealthIndicator dispatchHealthIndicator(WorkerEngine engine) {
+        return new DispatchHealthIndicator(engine);
+    }
+}

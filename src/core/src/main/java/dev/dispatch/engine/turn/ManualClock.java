@@ -1,0 +1,50 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.roster.Roster;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The clock of a test, which moves only when the test says so. Runs the turns of its rosters in the calling thread. */
+public final class ManualClock {
+    private final List<ManualRoster<?>> rosters = new CopyOnWriteArrayList<>();
+    private volatile long now;
+
+    public ManualClock(Instant start) {
+        this.now = start.toEpochMilli();
+    }
+
+    void add(ManualRoster<?> roster) {
+        rosters.add(roster);
+    }
+
+    public Instant now() {
+        return Instant.ofEpochMilli(now);
+    }
+
+    /** Advances the clock, and runs each due turn at its deadline. */
+    public void pass(Duration time) {
+        long end = now + time.toMillis();
+        for (long next = nextDueAt(); next <= end; next = nextDueAt()) {
+            now = Math.max(now().toEpochMilli(), next);
+            rosters.forEach(ManualRoster::takeDueTurns);
+        }
+        now = end;
+    }
+
+    private long nextDueAt() {
+        return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(Roster.NEVER);
+    }
+
+    /** Returns what takes the time and all workers back to where they are now. */
+    public Runnable savepoint() {
+        long then = now;
+        List<Runnable> savepoints =
+                rosters.stream().map(ManualRoster::savepoint).toList();
+        return () -> {
+            now = then;
+            savepoints.forEach(Runnable::run);
+        };
+    }
+}

@@ -1,0 +1,41 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.web.servlet.function.RouterFunction;
+
+/** An application with {@code dispatch.enabled=false}. */
+class DisabledEngineTests {
+    record Service(Workers<String> devices) {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"false", "off"})
+    void applicationStartsWithoutEngineAndConsoleAndCallsFailInOneLine(String value) {
+        new WebApplicationContextRunner()
+                .withUserConfiguration(UnstartedApplication.class)
+                .withBean(Service.class)
+                .withPropertyValues("dispatch.enabled=" + value, "dispatch.store.type=application")
+                .run(application -> {
+                    assertThat(application).doesNotHaveBean(WorkerEngine.class).doesNotHaveBean(RouterFunction.class);
+                    Workers<String> devices = application.getBean(Service.class).devices();
+                    assertThat(List.<ThrowingCallable>of(
+                                    () -> devices.enlist("Ada", ""),
+                                    () -> devices.put("Ada", ""),
+                                    () -> devices.onCommit().enlist("Ada", ""),
+                                    () -> devices.find("Ada"),
+                                    () -> devices.stream(),
+                                    () -> devices.terminate("Ada")))
+                            .allSatisfy(call -> assertThatThrownBy(call)
+                                    .isInstanceOf(WorkersUnavailableException.class)
+                                    .hasMessage("The workers of devices cannot be used, as dispatch.enabled=false"));
+                });
+    }
+}

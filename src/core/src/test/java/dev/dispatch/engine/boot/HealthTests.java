@@ -1,0 +1,142 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.worker.Worker;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
+import org.springframework.boot.health.contributor.Status;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The health of an application with workers, as its probes see it. */
+@Tag("cluster")
+class HealthTests {
+    @EnableAutoConfiguration
+    static class Application {
+        final CompletableFuture<String> answer = new CompletableFuture<>();
+
+        @Bean
+        Worker<String> mails() {
+            return (state, turn) -> answer.join();
+        }
+    }
+
+    @TempDir
+    Path folder;
+
+    private ConfigurableApplicationContext start(String... arguments) {
+        int port = FreePorts.first();
+        return new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .properties(
+                        "spring.config.name=none",
+                        "spring.jmx.enabled=true",
+                        "management.endpoint.health.show-details=always",
+                        "dispatch.cluster.name=health-" + port,
+                        "dispatch.cluster.port=" + port)
+                .run(arguments);
+    }
+
+    private static JsonNode health(ApplicationContext application) {
+        return JsonMapper.shared()
+                .valueToTree(application.getBean(HealthEndpoint.class).health());
+    }
+
+    private static void assertProbesPass(ApplicationContext application) {
+        HealthEndpoint endpoint = application.getBean(HealthEndpoint.class);
+        assertThat(Arrays.asList(
+                        endpoint.health(), endpoint.healthForPath("liveness"), endpoint.healthForPath("readiness")))
+                .extracting(HealthDescriptor::getStatus)
+                .containsOnly(Status.UP);
+    }
+
+    private static String at(ApplicationContext application, String path) {
+        return health(application).at("/components/dispatch" + path).asString();
+    }
+
+    @Test
+    void lateKindIsAtRiskAndTheApplicationStaysUp() {
+        try (var application = start("--dispatch.workers.mails.limit=1")) {
+            assertThat(at(application, "/status")).isEqualTo("UP");
+
+            DeviceApplication.<String>workers(application, "mails").enlist(Map.of("Ada", "", "Bob", ""));
+
+            await().until(() -> at(application, "/status").equals("AT_RISK"));
+            assertThat(at(application, "/details/kinds/mails/status")).isEqualTo("AT_RISK");
+            assertThat(at(application, "/details/cluster/status")).isEqualTo("UP");
+            assertProbesPass(application);
+            application.getBean(Application.class).answer.complete("");
+        }
+    }
+
+    @Test
+    void storeThatRejectsAWorkerIsAtRiskAndTheApplicationStaysUp() {
+        Path file = folder.resolve("workers.db");
+        try (var application = start("--dispatch.store.type=sqlite", "--dispatch.store.file=" + file)) {
+            application.getBean(Application.class).answer.complete("");
+            assertThat(at(application, "/details/store/status")).isEqualTo("UP");
+            new JdbcTemplate(new DriverManagerDataSource("jdbc:sqlite:" + file))
+                    .execute(
+                            "CREATE TRIGGER refuse BEFORE INSERT ON dispatch_workers BEGIN SELECT RAISE(ABORT, 'no'); END");
+
+            DeviceApplication.<String>workers(application, "mails").enlist("Ada", "");
+
+            await().until(() -> at(application, "/details/store/status").equals("AT_RISK"));
+            assertThat(at(application, "/status")).isEqualTo("AT_RISK");
+            assertProbesPass(application);
+        }
+    }
+
+    @Test
+    void tooFewInstancesAreAtRiskAndOnlyAnEndedMemberIsDown() {
+        try (var application = start("--dispatch.cluster.minimum-centers=2")) {
+            await().until(() -> at(application, "/status").equals("AT_RISK"));
+            assertThat(at(application, "/details/cluster/trouble")).isEqualTo("Fewer than 2 instances are active");
+            assertProbesPass(application);
+
+            UnstartedApplication.engine(application)
+                    .getBean(HazelcastInstance.class)
+                    .getLifecycleService()
+                    .terminate();
+
+            await().until(() -> at(application, "/status").equals("DOWN"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "management.health.dispatch.enabled=true, 1",
+        "management.health.dispatch.enabled=false, 0",
+        "management.health.defaults.enabled=false, 0",
+        "dispatch.enabled=false, 0"
+    })
+    void settingsSwitchTheIndicatorOff(String setting, int indicators) {
+        try (var application = UnstartedApplication.builder().run("--" + setting)) {
+            assertThat(application.getBeansOfType(DispatchHealthIndicator.class).values())
+                    .hasSize(indicators)
+                    .allMatch(each -> Status.UNKNOWN.equals(each.health().getStatus()));
+        }
+    }
+}
