@@ -61,6 +61,7 @@ class ArchitectureTest {
             "engine.registry",
             "engine.store",
             "engine.state",
+            "engine.observation",
             "engine.turn",
             "engine.console",
             "engine.boot",

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.observation.MicrometerTraces;
+import dev.dispatch.engine.observation.Traces;
 import dev.dispatch.engine.settings.UnknownSettings;
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.turn.MicrometerTraces;
-import dev.dispatch.engine.turn.Traces;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.observation;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  *
  * @param chain the failure first; ends before a cycle, and after {@link #MAX_DEPTH}
  */
-record Causes(List<Throwable> chain) {
+public record Causes(List<Throwable> chain) {
     private static final int MAX_DEPTH = 100;
     private static final int MAX_MESSAGE = 1_000;
     private static final int MAX_CAUSE = 200;
@@ -23,18 +23,18 @@ record Causes(List<Throwable> chain) {
     /** PostgreSQL refuses U+0000, and a cut can leave half of a surrogate pair. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}]");
 
-    static Causes of(Throwable failure) {
+    public static Causes of(Throwable failure) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         return new Causes(Stream.iterate(failure, each -> each != null && seen.add(each), Throwable::getCause)
                 .limit(MAX_DEPTH)
                 .toList());
     }
 
-    Throwable failure() {
+    public Throwable failure() {
         return chain.get(0);
     }
 
-    boolean isOutOfMemory() {
+    public boolean isOutOfMemory() {
         return chain.get(chain.size() - 1) instanceof OutOfMemoryError;
     }
 
@@ -44,7 +44,7 @@ record Causes(List<Throwable> chain) {
     }
 
     /** One line of some 1,000 characters at most. Neither a long message nor a long chain hides the root cause. */
-    String message() {
+    public String message() {
         List<String> causes = new ArrayList<>();
         String wrapper = text(failure());
         for (Throwable cause : chain.subList(1, chain.size())) {

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.observation;
 
 import dev.dispatch.worker.Workers;
 import java.util.LinkedHashSet;
@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the troubles of a kind's turns at a limited rate: if a service is down, thousands may fail. Thread-safe. */
-final class FailureLog {
+public final class FailureLog {
     /** In a minute. Lines with a stack trace count separately, so that a flood of known failures does not hide a new one. */
     private static final int LINES = 10;
 
@@ -28,14 +28,14 @@ final class FailureLog {
     private long lines;
     private int stackTraces;
 
-    FailureLog(String kind, LongSupplier nanos) {
+    public FailureLog(String kind, LongSupplier nanos) {
         this.kind = kind;
         this.nanos = nanos;
         this.minuteSince = nanos.getAsLong();
     }
 
     /** Adds the stack trace the first time that these causes occur. */
-    void log(String worker, String trouble, Causes causes) {
+    public void log(String worker, String trouble, Causes causes) {
         if (causes.isPrintable() && admitsStackTrace(causes.fingerprint())) {
             log.warn(LINE, worker, kind, trouble, causes.failure());
             return;
@@ -46,7 +46,7 @@ final class FailureLog {
         }
     }
 
-    void log(String worker, String trouble) {
+    public void log(String worker, String trouble) {
         long line = countLine();
         if (line <= LINES) {
             log.warn(LINE, worker, kind, trouble);
