@@ -1,4 +1,4 @@
-/** What the logs and traces of an application learn about turns. */
+/** What the health, logs and traces of a process show of the engine. */
 @NullMarked
 package dev.dispatch.engine.observation;
 
