@@ -171,6 +171,8 @@ class DocumentationTest {
         // An application reads these itself
         settings.putAll(
                 Map.of("dispatch.cluster.name", "", "dispatch.web.enabled", "true", "dispatch.web.path", "/dispatch"));
+        settings.putAll(
+                Map.of("dispatch.enabled", "true", "dispatch.web.role", "DISPATCH", "dispatch.web.local", "false"));
 
         assertThat(documentedSettings("reference.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }

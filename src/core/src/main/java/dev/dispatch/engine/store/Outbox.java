@@ -113,7 +113,7 @@ public final class Outbox {
                         Types.VARCHAR, state.length == 0 ? null : new String(state, StandardCharsets.UTF_8)),
                 worker.next().at(),
                 worker.next().schedule(),
-                new SqlParameterValue(Types.VARCHAR, null));
+                new SqlParameterValue(Types.VARCHAR, worker.trace()));
     }
 
     /** The first rows of these rosters, without those of some names. One statement reads them, so no row of a name overtakes another. */
@@ -142,7 +142,8 @@ public final class Outbox {
         WorkerRoster.Result worker = WorkerRoster.Result.ofNew(
                 row.getString("name"),
                 Objects.requireNonNullElse(row.getString("state"), "").getBytes(StandardCharsets.UTF_8),
-                WorkerEntry.Deadline.planned(row.getLong("next_turn_at"), row.getLong("schedule")));
+                WorkerEntry.Deadline.planned(row.getLong("next_turn_at"), row.getLong("schedule")),
+                row.getString("trace"));
         return new Committed(
                 new OutboxRow(
                         row.getLong("id"),

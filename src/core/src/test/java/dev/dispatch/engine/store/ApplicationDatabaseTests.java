@@ -185,7 +185,7 @@ class ApplicationDatabaseTests {
                 OutboxRow.Operation.PUT,
                 1,
                 WorkerRoster.Result.ofNew(
-                        name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3)));
+                        name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"));
         Function<Set<String>, List<OutboxRow>> rows = skipped -> Outbox.first(table, Set.of(SITES), skipped, 9).stream()
                 .map(Outbox.Committed::row)
                 .toList();
@@ -200,6 +200,7 @@ class ApplicationDatabaseTests {
         assertThat(committed.get(0).worker().state())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("\"🦸\"");
+        assertThat(committed.get(0).worker().trace()).isEqualTo("trace");
         Runnable save = () -> table.save(
                 Map.of(SITES, List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))),
                 Map.of(SITES, committed.stream().map(OutboxRow::receipt).toList()));
