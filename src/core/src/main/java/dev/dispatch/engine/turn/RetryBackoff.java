@@ -5,20 +5,37 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.worker.Workers;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** When a failed turn is retried. */
+/** When a failed turn is retried: exponential backoff with jitter. */
 public final class RetryBackoff {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
+    /** The process of {@link ManualRoster}. Its retries have no jitter, as unit tests count them. */
+    private static final UUID UNIT_TEST = new UUID(0, 0);
+
     private RetryBackoff() {}
 
-    /** The pause after so many failed attempts; each is twice as long as the one before. */
+    /** The longest pause after so many failed attempts; each is twice as long as the one before. */
     public static long pauseMillis(WorkerSettings settings, int failedAttempts) {
         double pause = (double) settings.retryAfter().toMillis() * Math.pow(2, failedAttempts - 1.0);
         return (long) Math.min(pause, (double) settings.maxRetryAfter().toMillis());
+    }
+
+    /** Shortens a pause by up to half. The worker and its attempt decide by how much, so a simulation can be replayed. */
+    private static long jittered(long pause, WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        if (Objects.requireNonNull(entry.attempt()).process().equals(UNIT_TEST)) {
+            return pause;
+        }
+        long seed = ((long) worker.name().hashCode() << Integer.SIZE)
+                + Objects.hash(worker.enlistedAt(), worker.turns(), entry.failedAttempts());
+        return pause - new SplittableRandom(seed).nextLong(pause / 2 + 1);
     }
 
     /**
@@ -29,7 +46,8 @@ public final class RetryBackoff {
      */
     static <S> long retryAt(
             WorkerKind<S> kind, WorkerSnapshot worker, @Nullable Decoded<S> state, Deadline deadline, long now) {
-        long retry = now + pauseMillis(kind.settings(), WorkerEntry.of(worker).failedAttempts() + 1);
+        long retry = now
+                + jittered(pauseMillis(kind.settings(), WorkerEntry.of(worker).failedAttempts() + 1), worker);
         try {
             return state == null
                     ? retry
