@@ -1,6 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import com.hazelcast.cluster.Cluster;
+import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleService;
 import dev.dispatch.engine.cluster.AloneCheck;
@@ -15,16 +16,20 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.WakeStore;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.ApplicationPool;
 import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.KindRunner;
+import dev.dispatch.engine.turn.PoolGate;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -36,6 +41,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
@@ -71,6 +77,7 @@ final class WorkerEngine
     private final @Nullable BeanFactory database;
     private volatile Optional<WorkerStore> store = Optional.empty();
     private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
+    private @Nullable ConfigurableListableBeanFactory application;
     private boolean awaitsReadiness;
     private boolean takesTurns;
     private volatile boolean running;
@@ -90,6 +97,12 @@ final class WorkerEngine
                 () -> config -> config.getMemberAttributeConfig()
                         .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
                         .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
+        // A reservation must not wait for a lost backup
+        context.registerBean(
+                "rates",
+                MemberConfigCustomizer.class,
+                () -> config -> config.addMapConfig(
+                        new MapConfig(KindRunner.RATES).setBackupCount(0).setAsyncBackupCount(1)));
         // Before this instance gets rosters, whose turns would be late meanwhile
         context.registerBean(SmartInitializingSingleton.class, () -> this::startKinds);
         context.addApplicationListener(event -> {
@@ -128,6 +141,7 @@ final class WorkerEngine
     /** Only a {@code SpringApplication} says when it is ready. */
     @Override
     public void setBeanFactory(BeanFactory application) {
+        this.application = (ConfigurableListableBeanFactory) application;
         awaitsReadiness = application.containsBean("springApplicationArguments");
     }
 
@@ -200,7 +214,10 @@ final class WorkerEngine
         DispatchProperties properties = context.getBean(DispatchProperties.class);
         store = WorkerStore.open(properties, database, context.getBean(TaskFailures.class));
         HeapBudget heap = HeapBudget.of(instances(), properties, clients.values());
-        kinds.values().forEach(kind -> start(kind, properties, heap));
+        List<PoolGate> gates = ApplicationPool.findAll(Objects.requireNonNull(application)).stream()
+                .map(pool -> new PoolGate(pool, clock))
+                .toList();
+        kinds.values().forEach(kind -> start(kind, properties, heap, gates));
         context.getBean(Drain.class).awaitTurns(() -> kinds.values().stream().allMatch(KindRunner::isIdle));
         Map<String, Rosters> rosters = new HashMap<>();
         clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
@@ -233,13 +250,14 @@ final class WorkerEngine
         }
     }
 
-    private void start(KindRunner<?> runner, DispatchProperties properties, HeapBudget heap) {
+    private void start(KindRunner<?> runner, DispatchProperties properties, HeapBudget heap, List<PoolGate> gates) {
         HazelcastInstance member = context.getBean(HazelcastInstance.class);
         TaskFailures failures = context.getBean(TaskFailures.class);
         String kind = runner.kind().name();
         RosterClient client = runner.connect(member, instances(), store.isPresent(), properties, failures);
         clients.put(kind, client);
-        runner.start(member, client, heap, store, failures);
+        runner.start(
+                member, client, heap, store, gates, context.getBean("clusterClock", InstantSource.class), failures);
     }
 
     /** Lets running turns end, interrupts the rest, saves, and leaves the cluster. Other instances repeat interrupted turns at once. */

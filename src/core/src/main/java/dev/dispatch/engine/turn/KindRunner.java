@@ -37,11 +37,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.util.ErrorHandler;
 
 /** Runs the workers of one kind at this instance, from its start to its stop. Thread-safe. */
 public final class KindRunner<S> {
     /** The beginning of the name of each map of rosters, before that of its kind. */
     public static final String MAPS = "workers.";
+
+    /** The map of the last slot of each kind with a rate; see {@link RateLimit}. */
+    public static final String RATES = "rates";
 
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
     private static final int IDLE_SECONDS = 30;
@@ -114,6 +118,8 @@ public final class KindRunner<S> {
             RosterClient client,
             HeapBudget heap,
             Optional<WorkerStore> store,
+            List<PoolGate> gates,
+            InstantSource clusterClock,
             TaskFailures failures) {
         if (kind.settings().awaitStore() && store.isEmpty()) {
             throw new StartRefusedException(
@@ -125,8 +131,13 @@ public final class KindRunner<S> {
                         client.properties().cluster().failureDetection())
                 .watch(member, client.rosters()::askOthers);
         KindMetrics metrics = new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters()));
-        TurnLoop<S> loop = new TurnLoop<>(
-                kind, client, isSuspended, clock, threads(kind), metrics, failures.of("workers-" + kind.name()));
+        Executor threads = threads(kind);
+        ErrorHandler handler = failures.of("workers-" + kind.name());
+        double perSecond = kind.settings().rate();
+        RateLimit<RunningTurn<?>> rate = Double.isInfinite(perSecond)
+                ? null
+                : new RateLimit<>(kind.name(), perSecond, member.getMap(RATES), clusterClock, threads, handler);
+        TurnLoop<S> loop = new TurnLoop<>(kind, client, isSuspended, clock, threads, gates, rate, metrics, handler);
         started = new Started(
                 client,
                 new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS),

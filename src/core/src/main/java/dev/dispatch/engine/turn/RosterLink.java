@@ -56,7 +56,11 @@ final class RosterLink {
     }
 
     boolean isDue(long now) {
-        return exchange == null && isOwn && nextTurnAt <= now;
+        return exchange == null && hasDueTurns(now);
+    }
+
+    boolean hasDueTurns(long now) {
+        return isOwn && nextTurnAt <= now;
     }
 
     /** Whether an exchange is needed even if this instance can take no turn. */
@@ -77,7 +81,7 @@ final class RosterLink {
 
     /** How long the oldest due turn has been unable to begin, for any reason. Expected once a second. */
     long waitMillis(long now) {
-        unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : Roster.NEVER;
+        unansweredSince = hasDueTurns(now) ? Math.min(unansweredSince, now) : Roster.NEVER;
         long inRoster = isOwn ? now - Math.min(now, Math.min(waitingSince, unansweredSince)) : 0;
         return running()
                 .filter(turn -> !turn.hasBegun())
@@ -95,10 +99,14 @@ final class RosterLink {
 
     /** How many turns this instance has or may get. */
     int turns() {
-        return running.size()
-                + (exchange == null || exchange.request() == null
-                        ? 0
-                        : exchange.request().limit());
+        return running.size() + requested();
+    }
+
+    /** How many turns the exchange that is under way may bring. */
+    int requested() {
+        return exchange == null || exchange.request() == null
+                ? 0
+                : exchange.request().limit();
     }
 
     /** Whether this instance has or may get the turn of a suspect. */

@@ -58,6 +58,8 @@ final class TurnLoop<S> {
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler failures;
+    private final PoolLimit pools;
+    private final @Nullable RateLimit<RunningTurn<?>> rate;
     private final TurnThreads threads;
     private final Thread thread;
     private final Map<Integer, RosterLink> rosters = new HashMap<>();
@@ -84,13 +86,21 @@ final class TurnLoop<S> {
     private volatile boolean haveTurnsEnded;
     private volatile boolean isStopped;
 
-    /** {@code isSuspended} says whether the others may have removed this instance, after a freeze. */
+    /**
+     * Starts nothing yet.
+     *
+     * @param isSuspended whether the others may have removed this instance, after a freeze
+     * @param gates of the application's connection pools
+     * @param rate null if the kind has none
+     */
     TurnLoop(
             WorkerKind<S> kind,
             RosterClient client,
             BooleanSupplier isSuspended,
             InstantSource clock,
             Executor executor,
+            List<PoolGate> gates,
+            @Nullable RateLimit<RunningTurn<?>> rate,
             KindMetrics metrics,
             ErrorHandler failures) {
         this.kind = kind;
@@ -102,8 +112,10 @@ final class TurnLoop<S> {
         this.failures = failures;
         this.nextToken = instances.process().getMostSignificantBits() >>> 2; // far from those of other processes
         this.thread = new Thread(this::run, "workers-" + kind.name());
-        this.threads =
-                new TurnThreads(kind.settings().limit(), executor, () -> LockSupport.unpark(isBusy ? null : thread));
+        this.pools = new PoolLimit(gates, kind.settings().limit(), clock);
+        this.rate = rate;
+        this.threads = new TurnThreads(
+                kind.settings().limit(), executor, pools, () -> LockSupport.unpark(isBusy ? null : thread));
     }
 
     /** Looks after the rosters that live here, but takes no turns yet. */
@@ -124,8 +136,15 @@ final class TurnLoop<S> {
     void endTurns() {
         tell(() -> {
             isEnding = true;
-            rosters.values().forEach(RosterLink::cancelWaiting);
+            cancelWaiting();
         });
+    }
+
+    private void cancelWaiting() {
+        rosters.values().forEach(RosterLink::cancelWaiting);
+        if (rate != null) {
+            rate.clear();
+        }
     }
 
     /** Whether, after {@link #endTurns}, all turns have ended, and their rosters know it. */
@@ -169,7 +188,7 @@ final class TurnLoop<S> {
         if (wasCutShort) {
             // An error may have dropped an exchange or turns on their way
             rosters.values().forEach(RosterLink::repeat);
-            rosters.values().forEach(RosterLink::cancelWaiting);
+            cancelWaiting();
         }
         wasCutShort = true;
         long pause = decide();
@@ -188,7 +207,11 @@ final class TurnLoop<S> {
             Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isEnding, now);
             metrics.count(turn, now);
         }
-        long pause = threads.grow(now) ? STEP_MILLIS : SWEEP_MILLIS;
+        if (rate != null) {
+            threads.add(rate.release());
+        }
+        long pause = pools.adjust(now) ? PoolLimit.ADJUST_MILLIS : SWEEP_MILLIS;
+        pause = threads.grow(now) ? STEP_MILLIS : pause;
         noticeSuspension();
         if (!client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
             check(now);
@@ -202,11 +225,14 @@ final class TurnLoop<S> {
         List<RosterLink> ordered = new ArrayList<>(rosters.values());
         ordered.sort(Comparator.comparingLong(roster -> roster.nextTurnAt));
         for (RosterLink roster : ordered) {
-            if (roster.mustTell(now)
-                    || (roster.isDue(now) && capacity() > threads.queueLength() / PARALLEL_EXCHANGES)) {
+            if (roster.mustTell(now) || (roster.isDue(now) && capacity() > queueLength() / PARALLEL_EXCHANGES)) {
                 exchange(roster, now);
             }
             pause = Math.min(pause, roster.untilNext(now));
+        }
+        if (rate != null) {
+            boolean isDue = ordered.stream().anyMatch(roster -> roster.hasDueTurns(now));
+            pause = Math.min(pause, rate.reserve(isDue, room() > 0));
         }
         isBusy = pause <= RETRY_MILLIS && ordered.stream().noneMatch(roster -> roster.isDue(now));
         isIdle = rosters.isEmpty();
@@ -248,19 +274,32 @@ final class TurnLoop<S> {
         return rosters.values().stream().flatMap(RosterLink::running);
     }
 
-    /** How many more turns this instance can take: one for each thread, and as many as begin soon after them. */
+    /** How many more turns this instance can take. */
     private int capacity() {
+        if (rate == null) {
+            return room();
+        }
+        int requested =
+                rosters.values().stream().mapToInt(RosterLink::requested).sum();
+        return Math.max(0, Math.min(room(), rate.capacity() - requested));
+    }
+
+    /** The same without regard to the rate: one for each thread, and as many as begin soon after them. */
+    private int room() {
         int present = rosters.values().stream().mapToInt(RosterLink::turns).sum();
-        return !takesTurns || isEnding || wasSuspended
-                ? 0
-                : Math.max(0, kind.settings().limit() + threads.queueLength() - present);
+        return !takesTurns || isEnding || wasSuspended ? 0 : Math.max(0, pools.limit() + queueLength() - present);
+    }
+
+    /** With a rate, no turn waits for a thread: the queue could become a burst. */
+    private int queueLength() {
+        return rate == null ? threads.queueLength() : 0;
     }
 
     private void check(long now) {
         if (Math.abs(now - checkedAt) >= CHECK_MILLIS) {
             checkedAt = now;
             rosters.values().forEach(roster -> roster.dropLost(now));
-            running().forEach(turn -> turn.enforceTimeout(now));
+            running().forEach(turn -> turn.enforceTimeout(now - pools.heldMillis(turn, now)));
             long waitMillis = rosters.values().stream()
                     .mapToLong(roster -> roster.waitMillis(now))
                     .max()
@@ -278,9 +317,16 @@ final class TurnLoop<S> {
         if (!instances.areEnough()) {
             return instances.shortage();
         }
+        String pool = pools.obstacle();
+        if (pool != null) {
+            return pool;
+        }
         if (threads.busy() >= kind.settings().limit()) {
             return "%d run at once; %s.limit can allow more"
                     .formatted(kind.settings().limit(), prefix);
+        }
+        if (rate != null && rate.isReached()) {
+            return "they have reached their rate; %s.rate can allow more".formatted(prefix);
         }
         return kind.settings().awaitStore()
                 ? "each waits for the store, as %s.await-store says".formatted(prefix)
@@ -323,7 +369,7 @@ final class TurnLoop<S> {
 
     private void exchange(RosterLink roster, long now) {
         // What one exchange may bring is reserved until its answer, so other rosters would wait for a greater limit
-        int share = Math.max(threads.queueLength(), kind.settings().limit()) / PARALLEL_EXCHANGES;
+        int share = Math.max(queueLength(), pools.limit()) / PARALLEL_EXCHANGES;
         int limit = roster.exists ? Math.min(capacity(), Math.min(share, largestRoster) + 1) : 0;
         boolean takesSuspect = roster.hasSuspect && rosters.values().stream().noneMatch(RosterLink::runsSuspect);
         WorkerRoster.Exchange exchange = roster.begin(
@@ -349,7 +395,11 @@ final class TurnLoop<S> {
                                 .map(worker -> new RunningTurn<>(kind, roster.key, worker, clock))
                                 .toList();
                         roster.accept(answer, turns);
-                        threads.add(turns);
+                        if (rate == null) {
+                            threads.add(turns);
+                        } else {
+                            rate.hold(turns);
+                        }
                     } else {
                         roster.repeat();
                         failedAt = clock.millis();

@@ -33,12 +33,14 @@ final class TurnThreads {
     private final ThreadContext context = new ThreadContext();
     private final int limit;
     private final Executor threads;
+    private final PoolLimit pools;
     private final Runnable idle;
     private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
     private long endedAt;
 
     /** {@code idle} is called when a thread has no more turns. */
-    TurnThreads(int limit, Executor threads, Runnable idle) {
+    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable idle) {
+        this.pools = pools;
         this.limit = limit;
         this.threads = threads;
         this.idle = idle;
@@ -100,7 +102,7 @@ final class TurnThreads {
         try {
             for (turn = waiting.poll(); turn != null; turn = waiting.poll()) {
                 context.clear();
-                if (turn.run()) {
+                if (pools.run(turn)) {
                     ended.add(turn);
                 }
             }

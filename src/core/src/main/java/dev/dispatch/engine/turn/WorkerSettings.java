@@ -21,6 +21,7 @@ import org.springframework.util.unit.DataSize;
  * The settings of a kind, {@code dispatch.workers.<kind>.*}. They can differ between instances. Durations are capped at 100 years.
  *
  * @param limit how many turns run at once at an instance
+ * @param rate how many attempts begin in a second in the whole cluster
  * @param timeout after which a turn is interrupted, and counts as failed
  * @param retryAfter the pause after the first failed attempt; each further one is twice as long
  * @param maxRetryAfter the longest pause
@@ -30,6 +31,7 @@ import org.springframework.util.unit.DataSize;
  */
 public record WorkerSettings(
         @DefaultValue("256") int limit,
+        @DefaultValue("Infinity") double rate,
 
         @DefaultValue("1m") @DurationUnit(ChronoUnit.SECONDS)
         Duration timeout,
@@ -48,6 +50,9 @@ public record WorkerSettings(
 
     /** As good as no limit, and far from an overflow when waiting turns are added. */
     private static final int MOST_TURNS = 1_000_000_000;
+
+    /** One attempt in eleven days. Slots far enough apart would overflow a time in nanoseconds. */
+    private static final double LOWEST_RATE = 0.000_001;
 
     public WorkerSettings {
         limit = Math.min(limit, MOST_TURNS);
@@ -71,6 +76,9 @@ public record WorkerSettings(
         };
         if (bound.limit < 1) {
             refuse.accept("limit", "must be positive");
+        }
+        if (Double.isNaN(bound.rate) || bound.rate < LOWEST_RATE) {
+            refuse.accept("rate", "must be at least 0.000001");
         }
         if (bound.maxState.toBytes() < 1) {
             refuse.accept("max-state", "must be positive");

@@ -22,6 +22,9 @@ class InvalidSettingsTests {
             dispatch.store.type=Oracle                      | must be one of application, sqlite, none
             dispatch.workers.devices.limit=0                | must be positive
             dispatch.workers.devices.limit=many             | must be a whole number
+            dispatch.workers.devices.rate=0                 | must be at least 0.000001
+            dispatch.workers.devices.rate=NaN               | must be at least 0.000001
+            dispatch.workers.devices.rate=10/s              | must be a number
             dispatch.workers.devices.timeout=soon           | must be a duration such as 100ms or 4s
             dispatch.workers.devices.timeout=-9999999999999d | must be at least 1ms
             dispatch.workers.devices.retry-after=5us        | must be at least 1ms

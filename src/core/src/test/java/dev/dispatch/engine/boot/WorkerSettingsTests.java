@@ -126,7 +126,7 @@ class WorkerSettingsTests {
     @Test
     void mistypedArgumentOfAKindIsRefused() {
         assertThatThrownBy(() -> start("dispatch.workers.devices.timout", "5s"))
-                .hasRootCauseMessage("dispatch.workers.devices.timout: is unknown; a kind has limit, timeout, "
+                .hasRootCauseMessage("dispatch.workers.devices.timout: is unknown; a kind has limit, rate, timeout, "
                         + "retry-after, max-retry-after, max-state, virtual-threads, await-store");
     }
 

@@ -19,6 +19,7 @@ import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import dev.dispatch.testing.TestSettings;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -75,6 +76,8 @@ final class SimulatedInstance {
                     thread.run();
                     stepIn(0);
                 }),
+                List.of(),
+                null,
                 new KindMetrics(Meters.NONE, kind, () -> WorkerRoster.Count.NONE),
                 failure -> {
                     if (!(failure instanceof TimeoutException)) {

@@ -2,33 +2,53 @@ package dev.dispatch.engine.turn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.ArgumentMatchers.contains;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.atLeastOnce;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.store.ApplicationPool;
 import dev.dispatch.worker.Worker;
+import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.mockito.ArgumentCaptor;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import tools.jackson.databind.json.JsonMapper;
 
 class TurnLoopTests {
@@ -37,8 +57,12 @@ class TurnLoopTests {
 
     private final RosterClient client = mock(RosterClient.class, RETURNS_DEEP_STUBS);
     private boolean isSuspended;
-    private Instant now = Instant.ofEpochSecond(1);
+    private volatile Instant now = Instant.ofEpochMilli(VirtualTime.START);
     private Worker<String> worker = (state, turn) -> state;
+    private final KindMetrics metrics = mock();
+    private Executor threads = task -> new FutureTask<>(task, null).run();
+    private List<PoolGate> gates = List.of();
+    private @Nullable RateLimit<RunningTurn<?>> rate;
 
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
@@ -55,8 +79,10 @@ class TurnLoopTests {
                 client,
                 () -> isSuspended,
                 () -> now,
-                task -> new FutureTask<>(task, null).run(),
-                mock(),
+                threads,
+                gates,
+                rate,
+                metrics,
                 mock());
         loop.takeTurns();
         return loop;
@@ -67,6 +93,25 @@ class TurnLoopTests {
             loop.step();
             now = now.plusMillis(100);
         }
+    }
+
+    /** The loop's roster, with workers that are due. */
+    private WorkerRoster rosterOf(int workers) {
+        WorkerRoster roster = new WorkerRoster();
+        List<WorkerRoster.Result> due = IntStream.range(0, workers)
+                .mapToObj(number ->
+                        WorkerRoster.Result.ofNew("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
+                .toList();
+        roster.enlist(UUID.randomUUID(), WorkerRoster.Results.of(due), 0);
+        when(client.instances().self().id()).thenReturn(PROCESS);
+        when(client.instances().areEnough()).thenReturn(true);
+        when(client.rosters().exchange(eq(7), any()))
+                .then(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1))));
+        return roster;
+    }
+
+    private static Stream<WorkerEntry> entries(WorkerRoster roster) {
+        return Stream.of(roster.extras().entries());
     }
 
     /** What a loop asks of its only roster, after a sweep has reported this. */
@@ -98,12 +143,7 @@ class TurnLoopTests {
 
     @Test
     void turnRunsAgainIfAnErrorEndsItsThread() {
-        WorkerRoster roster = new WorkerRoster();
-        WorkerRoster.Result ada = WorkerRoster.Result.ofNew("Ada", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
-        roster.enlist(UUID.randomUUID(), WorkerRoster.Results.of(List.of(ada)), 0);
-        when(client.instances().self().id()).thenReturn(PROCESS);
-        when(client.rosters().exchange(eq(7), any()))
-                .then(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1))));
+        WorkerRoster roster = rosterOf(1);
         worker = (state, turn) -> {
             worker = (again, second) -> "done";
             throw new IllegalStateException() {
@@ -117,6 +157,88 @@ class TurnLoopTests {
         run(loop(CompletableFuture.completedStage(LOADED)), 3_000);
 
         assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void rateSpacesAttemptsAndRetriesWhichWaitInTheirRoster() {
+        WorkerRoster roster = rosterOf(3);
+        List<Long> begins = new ArrayList<>();
+        worker = (state, turn) -> {
+            begins.add(now.toEpochMilli());
+            throw new IOException("Status 503");
+        };
+        rate = new RateLimit<>("sites", 0.5, new ConcurrentHashMap<>(), () -> now, Runnable::run, mock());
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+
+        while (now.toEpochMilli() < VirtualTime.START + 11_000) {
+            now = now.plusMillis(Math.min(loop.step(), 20));
+            assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSizeLessThan(2);
+        }
+
+        assertThat(begins).hasSize(6);
+        IntStream.range(1, 6)
+                .forEach(i -> assertThat(begins.get(i) - begins.get(i - 1)).isBetween(1_970L, 2_030L));
+        verify(metrics, atLeastOnce()).report(anyInt(), anyLong(), contains("dispatch.workers.sites.rate"), anyLong());
+    }
+
+    @Test
+    void turnsThatWaitForAPoolKeepTheirTimeoutAndMostStayInTheirRoster() {
+        WorkerRoster roster = rosterOf(100);
+        AtomicInteger active = new AtomicInteger(4);
+        gates = List.of(new PoolGate(
+                new ApplicationPool("dataSource", List.of("key"), () -> 4, active::get, () -> 0), () -> now));
+        assertThat(gates.get(0).tryEnter(new PoolGate.Lane())).isTrue(); // another kind has what is guaranteed
+        Set<Thread> begun = ConcurrentHashMap.newKeySet();
+        worker = (state, turn) -> {
+            begun.add(Thread.currentThread());
+            TransactionSynchronizationManager.getResource("key");
+            return state;
+        };
+        threads = new SimpleAsyncTaskExecutor();
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        await().pollInterval(Duration.ofMillis(1)).until(() -> loop.step() > 0 && begun.size() == 8);
+        await().until(() ->
+                begun.stream().allMatch(thread -> thread.getState().name().endsWith("WAITING")));
+
+        run(loop, 2_000);
+        now = now.plus(Duration.ofHours(1));
+        run(loop, 2_000);
+
+        assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSize(8);
+        verify(metrics, atLeastOnce()).report(anyInt(), anyLong(), contains("'dataSource'"), anyLong());
+        active.set(0);
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            now = now.plusMillis(loop.step());
+            return roster.living().stream().allMatch(each -> each.turns() == 1);
+        });
+        verify(metrics, never()).count(argThat(turn -> turn.result().isFailure()), anyLong());
+    }
+
+    @Test
+    void retriesSpreadOverTheSecondHalfOfTheirPauseAlsoAtTheLongest() {
+        WorkerRoster roster = rosterOf(200);
+        worker = (state, turn) -> {
+            throw new IOException("Status 503");
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(200, 0, true))));
+
+        for (int attempt = 1; attempt <= 14; attempt++) {
+            int failed = attempt;
+            now = now.plus(Duration.ofHours(1));
+            await().pollInterval(Duration.ofNanos(1))
+                    .until(() ->
+                            loop.step() > 0 && entries(roster).allMatch(entry -> entry.failedAttempts() == failed));
+
+            long pause = Math.min(1_000L << (attempt - 1), 3_600_000);
+            Map<Long, Long> byTenth = roster.living().stream()
+                    .collect(Collectors.groupingBy(
+                            each -> Math.min(9, (each.nextTurnAt() - now.toEpochMilli()) * 10 / pause),
+                            Collectors.counting()));
+            assertThat(roster.living()).allMatch(each -> each.nextTurnAt() <= now.toEpochMilli() + pause);
+            assertThat(byTenth)
+                    .containsOnlyKeys(5L, 6L, 7L, 8L, 9L)
+                    .allSatisfy((tenth, count) -> assertThat(count).isBetween(20L, 60L));
+        }
     }
 
     @Test

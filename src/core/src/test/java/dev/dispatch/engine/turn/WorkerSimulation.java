@@ -95,6 +95,7 @@ public final class WorkerSimulation {
         this.cluster = new SimulatedCluster(this, random.nextInt(2, 5));
         this.settings = new WorkerSettings(
                 any(List.of(4, 256)),
+                Double.POSITIVE_INFINITY,
                 Duration.ofSeconds(5),
                 Duration.ofMillis(500),
                 Duration.ofSeconds(8),

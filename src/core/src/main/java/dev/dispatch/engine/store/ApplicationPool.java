@@ -1,0 +1,160 @@
+package dev.dispatch.engine.store;
+
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.HikariPoolMXBean;
+import java.lang.reflect.Method;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * A connection pool of the application, which Dispatch only reads. Thread-safe.
+ *
+ * @param bean the name of its {@code DataSource}
+ * @param keys the beans through which Spring takes its connections: data sources and entity manager factories
+ * @param size how many connections it may have
+ * @param active how many of them are in use
+ * @param waiting how many threads wait for one
+ */
+public record ApplicationPool(
+        String bean, List<Object> keys, IntSupplier size, IntSupplier active, IntSupplier waiting) {
+    private static final String JPA = "org.springframework.orm.jpa.EntityManagerFactoryInfo";
+    private static final Logger log = LoggerFactory.getLogger(ApplicationPool.class);
+
+    /** Finds the pools of HikariCP, also behind proxies. Creates no lazy bean, and opens no connection. */
+    public static List<ApplicationPool> findAll(ConfigurableListableBeanFactory application) {
+        return isPresent("com.zaxxer.hikari.HikariDataSource")
+                        && isPresent("org.springframework.transaction.support.ResourceHolder")
+                ? Hikari.findAll(application)
+                : List.of();
+    }
+
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, ApplicationPool.class.getClassLoader());
+    }
+
+    /** The setting for its size, as far as the name of the bean tells. */
+    public String setting() {
+        return bean.equals("dataSource") ? "spring.datasource.hikari.maximum-pool-size" : "its maximum-pool-size";
+    }
+
+    /**
+     * Runs an action in this thread before Spring next takes a connection of this pool in it. Returns what cancels that, which this thread
+     * must call in any case.
+     */
+    public Runnable beforeFirstUse(Runnable action) {
+        return Trigger.bind(keys, action);
+    }
+
+    /**
+     * Before Spring takes a connection, it looks for one that is bound to the thread, and drops a holder that says it is void. So this
+     * holder learns of the first use, and leaves no trace.
+     */
+    private static final class Trigger extends ResourceHolderSupport {
+        private @Nullable Runnable action;
+
+        static Runnable bind(List<Object> keys, Runnable action) {
+            Trigger trigger = new Trigger();
+            for (Object key : keys) {
+                if (!TransactionSynchronizationManager.hasResource(key)) {
+                    TransactionSynchronizationManager.bindResource(key, trigger);
+                }
+            }
+            trigger.action = action;
+            return () -> {
+                trigger.action = null;
+                keys.forEach(TransactionSynchronizationManager::hasResource); // drops the holder
+            };
+        }
+
+        @Override
+        public boolean isVoid() {
+            Runnable first = action;
+            action = null;
+            if (first != null) {
+                first.run();
+            }
+            return true;
+        }
+    }
+
+    /** Whether this thread is in a transaction, and so probably holds a connection of some pool. */
+    public static boolean isInTransaction() {
+        return TransactionSynchronizationManager.isActualTransactionActive();
+    }
+
+    /** A class of its own, which is loaded only if the application has HikariCP. */
+    private static final class Hikari {
+        private final Map<HikariDataSource, ApplicationPool> pools = new LinkedHashMap<>();
+
+        static List<ApplicationPool> findAll(ConfigurableListableBeanFactory application) {
+            Hikari found = new Hikari();
+            existing(application, DataSource.class).forEach(name -> {
+                DataSource source = application.getBean(name, DataSource.class);
+                found.add(name, source, source);
+            });
+            if (isPresent(JPA)) {
+                // A query outside of a transaction looks only for an entity manager
+                Class<?> type = ClassUtils.resolveClassName(JPA, ApplicationPool.class.getClassLoader());
+                Method source = ClassUtils.getMethod(type, "getDataSource");
+                existing(application, type).forEach(name -> {
+                    Object factory = application.getBean(name);
+                    if (type.isInstance(factory)
+                            && ReflectionUtils.invokeMethod(source, factory) instanceof DataSource used) {
+                        found.add(name, factory, used);
+                    }
+                });
+            }
+            return List.copyOf(found.pools.values());
+        }
+
+        /** The names of the beans that have been created. A factory bean stands for its product. */
+        private static Stream<String> existing(ConfigurableListableBeanFactory application, Class<?> type) {
+            return Stream.of(application.getBeanNamesForType(type, false, false))
+                    .map(BeanFactoryUtils::transformedBeanName)
+                    .distinct()
+                    .filter(application::containsSingleton);
+        }
+
+        private void add(String name, Object key, DataSource source) {
+            try {
+                if (source.isWrapperFor(HikariDataSource.class)) {
+                    pools.computeIfAbsent(source.unwrap(HikariDataSource.class), pool -> of(name, pool))
+                            .keys()
+                            .add(key);
+                }
+            } catch (SQLException | RuntimeException e) {
+                log.debug("Cannot find the pool behind the bean {}", name, e); // such as a router without a default
+            }
+        }
+
+        private static ApplicationPool of(String name, HikariDataSource pool) {
+            return new ApplicationPool(
+                    name,
+                    new ArrayList<>(),
+                    pool::getMaximumPoolSize,
+                    () -> count(pool, HikariPoolMXBean::getActiveConnections),
+                    () -> count(pool, HikariPoolMXBean::getThreadsAwaitingConnection));
+        }
+
+        private static int count(HikariDataSource pool, ToIntFunction<HikariPoolMXBean> what) {
+            HikariPoolMXBean started = pool.getHikariPoolMXBean();
+            return started == null ? 0 : what.applyAsInt(started);
+        }
+    }
+}
