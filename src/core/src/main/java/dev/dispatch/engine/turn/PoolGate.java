@@ -28,6 +28,7 @@ public final class PoolGate {
 
         private long firstEnteredAt;
         private boolean isWarm;
+        private int inside;
         private long slowAt;
     }
 
@@ -69,22 +70,24 @@ public final class PoolGate {
             lane.slowAt = now;
             mayBeBrief = false;
         }
-        boolean isSlow = Math.abs(now - lane.slowAt) < SLOW_MILLIS;
+        // With more turns inside than connections, a kind cannot be keeping them
+        boolean isSlow = Math.abs(now - lane.slowAt) < SLOW_MILLIS && lane.inside <= size;
         if (expected >= (isSlow ? most - 1 : most) && inside >= guaranteed()) {
             return false;
         }
         lane.firstEnteredAt = lane.firstEnteredAt == 0 ? now : lane.firstEnteredAt;
-
         enteredAt = now;
         last = lane;
         mayBeBrief = !isSlow;
         expected++;
         inside++;
+        lane.inside++;
         return true;
     }
 
     synchronized void leave(Lane lane) {
         lane.isWarm = true;
+        lane.inside--;
         inside--;
         expected--;
     }

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import dev.dispatch.engine.store.ApplicationPool;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package dev.dispatch.engine.boot;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,7 +25,7 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * Measures {@code rate=100} with three processes: two start, a third joins, one is killed, and another one stops gracefully. The arguments
- * are the number of workers, which are always due, and the process to kill, from 0 to 2: {@code 1000 0}.
+ * are the number of rosters with workers, up to 53, and the process to kill, from 0 to 2: {@code 53 0}. The workers are always due.
  */
 public final class MeasureRate {
     private static final String BEGIN = "Begin ";
@@ -59,10 +61,18 @@ public final class MeasureRate {
                             "dispatch.cluster.port=" + arguments[0],
                             "dispatch.cluster.members=127.0.0.1:" + arguments[0])
                     .run();
+            RosterAccess rosters = Objects.requireNonNull(
+                            application.getBean(WorkerEngine.class).kinds().get("calls"))
+                    .rosters();
+            List<Integer> keys = rosters.keys().stream()
+                    .limit(Integer.parseInt(arguments[1]))
+                    .toList();
             DeviceApplication.<String>workers(application, "calls")
-                    .enlist(IntStream.range(0, Integer.parseInt(arguments[1]))
-                            .boxed()
-                            .collect(Collectors.toMap(number -> "Call " + number, number -> "")));
+                    .enlist(IntStream.range(0, 100_000)
+                            .mapToObj(number -> "Call " + number)
+                            .filter(name -> keys.contains(rosters.key(name)))
+                            .limit(1_000)
+                            .collect(Collectors.toMap(name -> name, name -> "")));
             System.out.println(READY);
         }
     }
@@ -76,9 +86,9 @@ public final class MeasureRate {
         }
     }
 
-    private void measure(String workers, int victim) throws IOException {
+    private void measure(String rosters, int victim) throws IOException {
         start("0");
-        start(workers);
+        start(rosters);
         watch("Two instances", System.currentTimeMillis());
         long joinedAt = System.currentTimeMillis();
         start("0");
@@ -89,7 +99,7 @@ public final class MeasureRate {
         watch("A graceful stop", System.currentTimeMillis());
     }
 
-    private void start(String workers) throws IOException {
+    private void start(String rosters) throws IOException {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m",
@@ -98,7 +108,7 @@ public final class MeasureRate {
                         System.getProperty("java.class.path"),
                         Application.class.getName(),
                         String.valueOf(port),
-                        workers)
+                        rosters)
                 .redirectErrorStream(true)
                 .start();
         processes.add(process);

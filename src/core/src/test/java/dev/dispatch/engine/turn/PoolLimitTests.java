@@ -199,6 +199,11 @@ class PoolLimitTests {
             assertThat(gate.tryEnter(brief)).isFalse();
             now.addAndGet(2);
         }
+        active.incrementAndGet(); // a request of the application
+        now.addAndGet(100);
+        assertThat(gate.tryEnter(brief)).isFalse();
+        active.decrementAndGet();
+        assertThat(gate.tryEnter(brief)).isTrue();
     }
 
     @Test
