@@ -174,7 +174,7 @@ public final class MeasurePool {
         long start = System.nanoTime();
         long lag;
         try {
-            int total = 0;
+            long total = 0;
             for (int i = 0; i < kinds.size(); i++) {
                 String steps = arguments[2 * i + 1];
                 total += DeviceApplication.<String>workers(application, kinds.get(i))
@@ -206,7 +206,7 @@ public final class MeasurePool {
     }
 
     /** Returns the longest time for which the store had fewer turns than had ended. */
-    private static long awaitSaved(String url, List<Load> loads, int total) throws SQLException {
+    private static long awaitSaved(String url, List<Load> loads, long total) throws SQLException {
         try (Connection own = DriverManager.getConnection(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD)) {
             JdbcTemplate store = new JdbcTemplate(new SingleConnectionDataSource(own, true));
             long lag = 0;

@@ -82,7 +82,7 @@ public final class MeasureRate {
         try {
             cluster.measure(arguments[0], Integer.parseInt(arguments[1]));
         } finally {
-            cluster.processes.forEach(Process::destroyForcibly);
+            cluster.processes.forEach(process -> process.toHandle().destroyForcibly());
         }
     }
 
