@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
 public final class ManualRoster<S> implements RosterAccess {
-    private static final UUID PROCESS = new UUID(0, 0);
+    private static final UUID PROCESS = RetryBackoff.UNIT_TEST;
 
     private final WorkerKind<S> kind;
     private final ManualClock clock;

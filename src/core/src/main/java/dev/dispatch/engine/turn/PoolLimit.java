@@ -69,7 +69,7 @@ final class PoolLimit {
         if (lanes.isEmpty()) {
             return turn.run();
         }
-        Visit visit = new Visit();
+        Visit visit = new Visit(turn);
         try {
             visits.put(turn, visit);
             lanes.forEach((gate, lane) -> visit.atEnd.add(gate.pool.beforeFirstUse(() -> visit.enter(gate, lane))));
@@ -160,11 +160,16 @@ final class PoolLimit {
 
     /** What a running turn has to do with the pools. */
     private final class Visit {
+        final RunningTurn<?> turn;
         final Thread thread = Thread.currentThread();
         final List<Runnable> atEnd = new ArrayList<>();
         volatile @Nullable PoolGate heldBy;
         private long heldSince;
         private long heldBefore;
+
+        Visit(RunningTurn<?> turn) {
+            this.turn = turn;
+        }
 
         void enter(PoolGate gate, PoolGate.Lane lane) {
             if (ApplicationPool.isInTransaction()) {
@@ -189,6 +194,7 @@ final class PoolLimit {
                 throw new IllegalStateException("Interrupted while waiting for a connection", e);
             } finally {
                 hold(null);
+                turn.setHeld(heldMillis(clock.millis()));
             }
         }
 

@@ -41,6 +41,7 @@ final class RunningTurn<S> implements Turn {
     private boolean cancelled;
     private boolean isStuck;
     private long nanos;
+    private long heldMillis;
     private boolean wasAttempted;
     private @Nullable String id;
 
@@ -80,7 +81,13 @@ final class RunningTurn<S> implements Turn {
     }
 
     boolean isTimedOut() {
-        return TimeUnit.NANOSECONDS.toMillis(nanos) > kind.settings().timeout().toMillis();
+        return TimeUnit.NANOSECONDS.toMillis(nanos) - heldMillis
+                > kind.settings().timeout().toMillis();
+    }
+
+    /** Notes how long the attempt has waited for room in a connection pool, which does not count for its timeout. */
+    void setHeld(long millis) {
+        heldMillis = millis;
     }
 
     boolean wasAttempted() {

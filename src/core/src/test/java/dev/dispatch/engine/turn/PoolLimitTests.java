@@ -77,7 +77,8 @@ class PoolLimitTests {
 
     private void begin(PoolLimit kind, int turns, Callable<?> work) {
         for (int i = 0; i < turns; i++) {
-            RunningTurn<?> turn = mock(call -> work.call() != null);
+            RunningTurn<?> turn =
+                    mock(call -> call.getMethod().getName().equals("run") ? (Object) (work.call() != null) : null);
             Thread thread = new Thread(() -> {
                 try {
                     kind.run(turn);

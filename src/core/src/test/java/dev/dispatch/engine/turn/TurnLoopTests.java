@@ -211,7 +211,7 @@ class TurnLoopTests {
             now = now.plusMillis(loop.step());
             return roster.living().stream().allMatch(each -> each.turns() == 1);
         });
-        verify(metrics, never()).count(argThat(turn -> turn.result().isFailure()), anyLong());
+        verify(metrics, never()).count(argThat(turn -> turn.result().isFailure() || turn.isTimedOut()), anyLong());
     }
 
     @Test
