@@ -181,3 +181,15 @@ await() {
     pause 0.5
   done
 }
+
+# run_test_class MODULE CLASS ARGUMENT...: builds a module if it has changed, and replaces this process by a main class of its tests
+run_test_class() {
+  local module=$1 class_path=$1/target/test.classpath
+  find_java
+  if [ ! -f "$class_path" ] || [ -n "$(find pom.xml {src/core,"$module"}/{pom.xml,src} -newer "$class_path")" ]; then
+    ./mvnw -q -ntp -pl "$module" -am -Dcyclonedx.skip=true test-compile dependency:build-classpath \
+      -Dmdep.outputFile=target/test.classpath || die "the build failed"
+    touch "$class_path"
+  fi
+  exec "$java" -Xmx512m -XX:+UseSerialGC -cp "$module/target/test-classes:$module/target/classes:$(<"$class_path")" "${@:2}"
+}

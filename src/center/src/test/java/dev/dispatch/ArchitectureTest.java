@@ -60,6 +60,7 @@ class ArchitectureTest {
             "engine.registry.protocol",
             "engine.registry",
             "engine.store",
+            "engine.pool",
             "engine.state",
             "engine.observation",
             "engine.turn",
@@ -154,7 +155,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theDatabaseStaysInTheStore = noClasses()
             .that()
-            .resideOutsideOfPackage("dev.dispatch.*.store")
+            .resideOutsideOfPackages("dev.dispatch.*.store", "dev.dispatch.engine.pool")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -230,7 +230,7 @@ class DocumentationTest {
 
     private static String defaultOf(Parameter parameter) {
         DefaultValue value = parameter.getAnnotation(DefaultValue.class);
-        return value == null ? "" : String.join(",", value.value());
+        return value == null || List.of(value.value()).contains("Infinity") ? "" : String.join(",", value.value());
     }
 
     private static Stream<Page> documents() {

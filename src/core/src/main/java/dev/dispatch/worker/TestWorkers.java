@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
  * trials.pass(Duration.ofDays(30));
  * }</pre>
  *
- * <p>Workers should read the time from {@link Turn#dueAt}. A turn that fails is retried as in production; {@link Status#lastFailure} says
+ * <p>Workers should read the time from {@link Turn#dueAt}. A turn that fails is retried as in production, but without jitter; {@link Status#lastFailure} says
  * why. {@link AutoConfigureTestWorkers} provides this class in a Spring test.
  */
 public final class TestWorkers<S> extends KindWorkers<S> {

@@ -24,6 +24,7 @@ class ScriptTests {
                 "bin/center",
                 "bin/cluster",
                 "bin/compose-restart",
+                "bin/measure",
                 "bin/simulate",
                 "bin/test",
                 ".ci/build-commit",

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.store.ApplicationPool;
+import dev.dispatch.engine.pool.ApplicationPool;
+import dev.dispatch.engine.pool.PoolGate;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Placement;

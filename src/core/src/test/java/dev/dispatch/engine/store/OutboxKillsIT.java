@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Three processes book visits while they are killed. With {@code -Dfull}, it gives the figures of docs/transactions.md. */
+/** Three processes book visits while they are killed. {@code bin/measure commits} runs it in full. */
 @SuppressWarnings("SystemOut") // the figures
 class OutboxKillsIT {
 

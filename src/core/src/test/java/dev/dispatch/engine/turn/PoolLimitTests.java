@@ -5,7 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.store.ApplicationPool;
+import dev.dispatch.engine.pool.ApplicationPool;
+import dev.dispatch.engine.pool.PoolGate;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.time.Instant;

@@ -17,6 +17,8 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.pool.ApplicationPool;
+import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -24,7 +26,6 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.store.ApplicationPool;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;
 import java.time.Duration;

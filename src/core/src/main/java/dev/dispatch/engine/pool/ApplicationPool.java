@@ -1,4 +1,4 @@
-package dev.dispatch.engine.store;
+package dev.dispatch.engine.pool;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.HikariPoolMXBean;

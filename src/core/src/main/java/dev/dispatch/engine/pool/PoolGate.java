@@ -1,6 +1,5 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.pool;
 
-import dev.dispatch.engine.store.ApplicationPool;
 import java.time.InstantSource;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,9 +21,9 @@ public final class PoolGate {
     private static final long SLOW_MILLIS = 5_000;
 
     /** The turns of one kind at this gate. */
-    static final class Lane {
+    public static final class Lane {
         /** Held by the turn that enters next. */
-        final Lock front = new ReentrantLock(true);
+        public final Lock front = new ReentrantLock(true);
 
         private long firstEnteredAt;
         private boolean isWarm;
@@ -32,7 +31,7 @@ public final class PoolGate {
         private long slowAt;
     }
 
-    final ApplicationPool pool;
+    public final ApplicationPool pool;
     private final InstantSource clock;
     private int inside;
 
@@ -51,12 +50,12 @@ public final class PoolGate {
     }
 
     /** How many turns may be inside even if the pool is full. */
-    int guaranteed() {
+    public int guaranteed() {
         return Math.max(1, pool.size().getAsInt() / 4);
     }
 
     /** Returns whether a turn has entered; it must then {@link #leave} when it ends. */
-    synchronized boolean tryEnter(Lane lane) {
+    public synchronized boolean tryEnter(Lane lane) {
         long now = clock.millis();
         int size = pool.size().getAsInt();
         int most = size - Math.max(1, size / 5);
@@ -85,7 +84,7 @@ public final class PoolGate {
         return true;
     }
 
-    synchronized void leave(Lane lane) {
+    public synchronized void leave(Lane lane) {
         lane.isWarm = true;
         lane.inside--;
         inside--;
