@@ -14,9 +14,9 @@ import org.springframework.web.server.ResponseStatusException;
 /** The sites that all instances watch together. */
 @RestController
 class SiteController {
-    private final Sites sites;
+    private final SiteService sites;
 
-    SiteController(Sites sites) {
+    SiteController(SiteService sites) {
         this.sites = sites;
     }
 
@@ -29,7 +29,7 @@ class SiteController {
     void watch(@RequestParam String name, @RequestParam URI url) {
         // Dispatch trims names and joins blanks, so two rows could mean one worker
         if (name.length() > 64 || !name.matches("[\\w.-]+( [\\w.-]+)*")) {
-            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "A name has up to 64 letters and digits, in words");
+            throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "A name has up to 64 ASCII letters, digits and single spaces");
         }
         if (url.getHost() == null || !List.of("http", "https").contains(url.getScheme())) {
             throw new ResponseStatusException(HttpStatus.BAD_REQUEST, "Not a web address: " + url);

@@ -29,6 +29,9 @@ import org.springframework.core.env.StandardEnvironment;
  * ask for a cluster or a store.
  */
 final class TestIsolation {
+    /** The bean that the engine of an isolated test has. */
+    static final String MEMBER = "testMember";
+
     /** Spring Boot adds this source to the context of each test. */
     private static final String TEST_PROPERTIES = "Inlined Test Properties";
 
@@ -89,7 +92,7 @@ final class TestIsolation {
         }
         settings.keySet().removeIf(this::isSetByTest);
         engine.getEnvironment().getPropertySources().addFirst(new MapPropertySource("dispatchTest", settings));
-        engine.registerBean("testMember", MemberConfigCustomizer.class, () -> this::standAlone);
+        engine.registerBean(MEMBER, MemberConfigCustomizer.class, () -> this::standAlone);
     }
 
     /** Searches for no other member, and leaves the port of the application to the application. */

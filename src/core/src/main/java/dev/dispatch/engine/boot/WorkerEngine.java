@@ -238,13 +238,14 @@ final class WorkerEngine
             context.getBean(Drain.class).defer();
         }
         log.info(
-                "{} runs the workers of {} in the cluster {}, at {}; other instances: {}",
+                "{} runs the workers of {} in the cluster {}, at {}; other instances: {}; store: {}",
                 instances().self().city(),
                 String.join(", ", kinds.keySet()),
                 properties.cluster().name(),
                 cluster.getLocalMember().getAddress(),
-                cluster.getMembers().size() - 1);
-        if (store.isEmpty()) {
+                cluster.getMembers().size() - 1,
+                store.map(WorkerStore::place).orElse("none"));
+        if (store.isEmpty() && !context.containsBean(TestIsolation.MEMBER)) {
             log.warn("Workers are lost when the last instance stops; dispatch.store.type=application keeps them in the "
                     + "database of the application");
         }

@@ -71,7 +71,7 @@ public final class PoolGate {
         }
         // With more turns inside than connections, a kind cannot be keeping them
         boolean isSlow = Math.abs(now - lane.slowAt) < SLOW_MILLIS && lane.inside <= size;
-        if (expected >= (isSlow ? most - 1 : most) && inside >= guaranteed()) {
+        if (expected >= Math.max(1, isSlow ? most - 1 : most) && inside >= guaranteed()) {
             return false;
         }
         lane.firstEnteredAt = lane.firstEnteredAt == 0 ? now : lane.firstEnteredAt;

@@ -35,6 +35,8 @@ public final class WorkerRoster extends Roster {
     /** The longest wait of a turn for rows of the outbox, such as while the database is away. */
     private static final long OUTBOX_MILLIS = 60_000;
 
+    private static final long UNTIL_FIRST_HOME = NEVER - 1;
+
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
@@ -376,14 +378,12 @@ public final class WorkerRoster extends Roster {
      * @param isFollowed whether another row of this name comes next, for which the next turn waits
      */
     public boolean apply(Receipt row, long from, BooleanSupplier change, boolean isFollowed, long now) {
-        if (receipts.containsKey(row)) {
-            return true;
-        }
         if (changes == null || changes.start() != from) {
             return false;
         }
-        boolean isDone = change.getAsBoolean();
-        if (isDone) {
+        boolean wasApplied = receipts.containsKey(row);
+        boolean isDone = wasApplied || change.getAsBoolean();
+        if (isDone && !wasApplied) {
             changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
             receipts.put(row, changes.end());
         }
@@ -392,8 +392,17 @@ public final class WorkerRoster extends Roster {
     }
 
     /** Holds the turn of a loaded worker until its rows of the outbox are applied, which may end it. */
-    public void awaitOutbox(String name, long now) {
-        hold(name, now + OUTBOX_MILLIS);
+    public void awaitOutbox(String name) {
+        hold(name, UNTIL_FIRST_HOME);
+    }
+
+    /** The wait for the outbox begins when turns could: the cluster may have had too few instances since the load. */
+    private void limitHolds(long now) {
+        for (int slot = 0; slot < workers.size(); slot++) {
+            if (workers.entries[slot].heldUntil() == UNTIL_FIRST_HOME) {
+                workers.entries[slot] = workers.entries[slot].held(now + OUTBOX_MILLIS);
+            }
+        }
     }
 
     /** A suspect keeps its own hold. */
@@ -570,11 +579,13 @@ public final class WorkerRoster extends Roster {
         expire(now);
         if (request != null && !isAt(exchange.here().centerId())) {
             moveTo(exchange.here(), null);
+            limitHolds(now);
         }
         // A result from a former home is always saved: the present one may be stopping, and have saved its rest
         exchange.results().forEach(result -> end(result, now, request == null || request.awaitsStore()));
         if (request != null && isMerged) {
             isMerged = false;
+            limitHolds(now);
             endForeignAttempts(exchange.process(), request.processes());
         }
         Set<Long> running = Arrays.stream(exchange.running()).boxed().collect(Collectors.toCollection(HashSet::new));

@@ -26,7 +26,6 @@ import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.ThrowingSupplier;
@@ -72,12 +71,10 @@ public final class ApplicationDatabase {
         this.bean = bean;
         this.networkTimeout = networkTimeout;
         DataSource pool = withoutProxies(bean);
-        Optional<HikariConnector> hikari = pool instanceof DelegatingDataSource
-                        || pool instanceof AbstractRoutingDataSource
-                        || !ClassUtils.isPresent(
-                                "com.zaxxer.hikari.HikariDataSource", getClass().getClassLoader())
-                ? Optional.empty()
-                : HikariConnector.of(pool);
+        Optional<HikariConnector> hikari = ClassUtils.isPresent(
+                        "com.zaxxer.hikari.HikariDataSource", getClass().getClassLoader())
+                ? HikariConnector.of(pool)
+                : Optional.empty();
         Optional<HikariConnector> own = hikari.filter(HikariConnector::allowsAnotherConnection);
         DataSource source = new DelegatingDataSource(pool) {
             @Override
@@ -179,12 +176,6 @@ public final class ApplicationDatabase {
         try {
             if (dialect == null) {
                 dialect = dialect(connection.getMetaData());
-            }
-            // The store must not see the outbox of open transactions. The other two databases never show it
-            if (dialect != Dialect.POSTGRESQL
-                    && dialect != Dialect.SQLITE
-                    && connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
-                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             }
             return connection;
         } catch (SQLException | RuntimeException e) {

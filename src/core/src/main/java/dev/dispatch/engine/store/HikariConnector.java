@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.util.ClassUtils;
 
 /**
  * Makes connections as a pool of HikariCP does, but outside it. Reads the configuration each time, as credentials can rotate. A second pool
@@ -28,18 +29,14 @@ record HikariConnector(HikariDataSource pool) {
     private static final Pattern PRIVATE =
             Pattern.compile("jdbc:sqlite:(|:memory:.*|file::memory:.*|.*mode=memory.*)|jdbc:h2:mem:(;.*)?");
 
-    /** Empty for another pool. Looks through decorators, such as those that trace statements. */
+    /** Empty for another pool, and for a decorator or subclass, which may choose the schema or the user of a connection. */
     static Optional<HikariConnector> of(DataSource source) {
-        if (source instanceof HikariDataSource pool) {
-            return Optional.of(new HikariConnector(pool)); // also a scoped proxy, whose target can change
-        }
-        try {
-            return source.isWrapperFor(HikariDataSource.class)
-                    ? Optional.of(new HikariConnector(source.unwrap(HikariDataSource.class)))
-                    : Optional.empty();
-        } catch (SQLException | UnsupportedOperationException e) {
-            return Optional.empty(); // as some pools answer that they wrap nothing
-        }
+        return source instanceof HikariDataSource pool // also a scoped proxy, whose target can change
+                        && ClassUtils.getMethod(ClassUtils.getUserClass(pool), "getConnection")
+                                        .getDeclaringClass()
+                                == HikariDataSource.class
+                ? Optional.of(new HikariConnector(pool))
+                : Optional.empty();
     }
 
     /** An application gives SQLite a pool of one because its transactions would fail beside those of another connection. */

@@ -6,6 +6,7 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -19,10 +20,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
@@ -37,7 +40,8 @@ public final class Outbox {
     private static final String SELECT = """
             SELECT o.id, o.kind, o.roster, o.name, o.operation, o.created_at, o.state, o.next_turn_at, o.schedule, o.trace, \
             (SELECT w.enlisted_at FROM dispatch_workers w \
-            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name AND w.ended_at IS NOT NULL) AS last_gone \
+            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name AND w.ended_at IS NOT NULL) AS last_gone, \
+            (SELECT max(l.id) FROM dispatch_outbox l WHERE l.name = o.name AND l.kind = o.kind) AS last_id \
             FROM dispatch_outbox o WHERE o.kind IN (:kinds) AND o.roster IN (:keys) AND o.name NOT IN (:skipped) \
             ORDER BY o.id""";
 
@@ -45,8 +49,9 @@ public final class Outbox {
      * A row as it was read.
      *
      * @param enlistAt the time of the row, unless the store has a namesake that enlisted later; a save would ignore the new worker then
+     * @param isFollowed whether its name has a later row, also beyond this page
      */
-    record Committed(OutboxRow row, long enlistAt) {}
+    record Committed(OutboxRow row, long enlistAt, boolean isFollowed) {}
 
     private final Database store;
     private final DataSource application;
@@ -89,7 +94,16 @@ public final class Outbox {
                 0L)) {
             return false;
         }
-        // Not on a connection that is bound to this thread: its transaction may be over, or belong to another manager
+        if (isAfterOwnTransaction()) {
+            // A second connection could wait for this one
+            return Boolean.TRUE.equals(jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+                add(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), row);
+                if (!connection.getAutoCommit()) {
+                    connection.commit();
+                }
+                return true;
+            }));
+        }
         try {
             synchronized (this) {
                 return store.write(own -> add(own, row)) > 0;
@@ -97,6 +111,20 @@ public final class Outbox {
         } catch (StoreException e) {
             throw new WorkersUnavailableException(e.getMessage() + "; the change may or may not have been made", e);
         }
+    }
+
+    /**
+     * Whether the store borrows connections, and this thread still has that of a completed transaction. If it also has one to another
+     * database, its own may be in an outer transaction.
+     */
+    private boolean isAfterOwnTransaction() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.hasResource(application)
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                                .filter(ConnectionHolder.class::isInstance)
+                                .count()
+                        == 1
+                && !(store.dataSource instanceof Connections);
     }
 
     private static int add(JdbcTemplate jdbc, OutboxRow row) {
@@ -118,13 +146,26 @@ public final class Outbox {
 
     /** The first rows of these rosters, without those of some names. One statement reads them, so no row of a name overtakes another. */
     static List<Committed> first(Database store, Set<RosterId> rosters, Set<String> skipped, int limit) {
-        return store.query(jdbc -> JdbcClient.create(jdbc)
+        return store.query(jdbc -> JdbcClient.create(committedOnly(store.dialect(), jdbc))
                 .sql(SELECT + store.dialect().limit(limit))
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
                 .param("skipped", skipped.isEmpty() ? Set.of(" ") : skipped)
                 .query((row, index) -> read(row))
                 .list());
+    }
+
+    /** A pool may be set to read uncommitted rows. PostgreSQL and SQLite never show them. */
+    private static JdbcTemplate committedOnly(Dialect dialect, JdbcTemplate jdbc) {
+        if (dialect != Dialect.POSTGRESQL && dialect != Dialect.SQLITE) {
+            jdbc.execute((ConnectionCallback<Connection>) connection -> {
+                if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
+                    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+                }
+                return connection;
+            });
+        }
+        return jdbc;
     }
 
     /** The names that have rows, by roster. */
@@ -151,7 +192,8 @@ public final class Outbox {
                         OutboxRow.Operation.valueOf(row.getString("operation")),
                         createdAt,
                         worker),
-                Math.max(createdAt, row.getLong("last_gone") + 1));
+                Math.max(createdAt, row.getLong("last_gone") + 1),
+                row.getLong("last_id") != row.getLong("id"));
     }
 
     /** One by one: for a list of ids, MySQL may scan the table, and wait for the rows of open transactions. */

@@ -133,8 +133,7 @@ public final class OutboxRelay {
         rows.forEach((name, queue) -> {
             WorkerSnapshot worker =
                     present.getOrDefault(name, WorkerLookup.UNKNOWN).worker();
-            changes.computeIfAbsent(name.roster(), id -> new ArrayList<>())
-                    .add(change(queue.remove(), worker, !queue.isEmpty(), now));
+            changes.computeIfAbsent(name.roster(), id -> new ArrayList<>()).add(change(queue.remove(), worker, now));
         });
         Map<RosterId, long @Nullable []> answers = StoredRosters.askAll(
                 changes,
@@ -172,8 +171,7 @@ public final class OutboxRelay {
                         .thenApply(found -> Objects.requireNonNullElse(found, WorkerLookup.UNKNOWN)));
     }
 
-    private ApplyOutbox.Change change(
-            Outbox.Committed committed, @Nullable WorkerSnapshot replaced, boolean isFollowed, long now) {
+    private ApplyOutbox.Change change(Outbox.Committed committed, @Nullable WorkerSnapshot replaced, long now) {
         OutboxRow row = committed.row();
         UUID id = UUID.randomUUID();
         WorkerSelection named = WorkerSelection.named(List.of(row.worker().name()));
@@ -188,7 +186,10 @@ public final class OutboxRelay {
         };
         int put = replaced == null ? 1 : WorkerRoster.Update.MADE.ordinal();
         return new ApplyOutbox.Change(
-                row.receipt(), command, row.operation() == OutboxRow.Operation.PUT ? put : ApplyOutbox.ANY, isFollowed);
+                row.receipt(),
+                command,
+                row.operation() == OutboxRow.Operation.PUT ? put : ApplyOutbox.ANY,
+                committed.isFollowed());
     }
 
     private Kind kind(RosterId roster) {

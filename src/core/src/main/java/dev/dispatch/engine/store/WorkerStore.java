@@ -114,6 +114,11 @@ public final class WorkerStore {
         return loop::wake;
     }
 
+    /** The file, URL or database, for messages. */
+    public String place() {
+        return table.place;
+    }
+
     public StoreStatus status() {
         return status;
     }

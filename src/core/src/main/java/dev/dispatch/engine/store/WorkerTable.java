@@ -349,7 +349,7 @@ class WorkerTable extends Database implements StoreTable {
                     ? rest.headMap(last.roster())
                     : dialect().pagesByKind() ? rest.headMap(new RosterId(kind, Integer.MAX_VALUE)) : rest;
             complete.forEach(
-                    (id, roster) -> outbox.getOrDefault(id, Set.of()).forEach(name -> roster.awaitOutbox(name, now)));
+                    (id, roster) -> outbox.getOrDefault(id, Set.of()).forEach(name -> roster.awaitOutbox(name)));
             var unused = receiver.applyAsInt(new TreeMap<>(complete));
             complete.clear();
         }

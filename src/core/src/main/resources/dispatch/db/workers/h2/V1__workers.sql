@@ -44,6 +44,6 @@ CREATE TABLE IF NOT EXISTS dispatch_outbox (
     state VARCHAR_CASESENSITIVE, -- JSON
     next_turn_at BIGINT NOT NULL, -- of a new worker
     schedule BIGINT NOT NULL,
-    trace VARCHAR_CASESENSITIVE
+    trace VARCHAR_CASESENSITIVE,
+    UNIQUE (name, kind, id) -- for its index: CREATE INDEX fails if two instances start together
 );
-CREATE INDEX IF NOT EXISTS dispatch_outbox_name ON dispatch_outbox (name);

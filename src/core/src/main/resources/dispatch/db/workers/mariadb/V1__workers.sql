@@ -45,5 +45,5 @@ CREATE TABLE IF NOT EXISTS dispatch_outbox (
     next_turn_at BIGINT NOT NULL, -- of a new worker
     schedule BIGINT NOT NULL,
     trace LONGTEXT,
-    INDEX dispatch_outbox_name (name)
+    INDEX dispatch_outbox_name (name, kind, id)
 ) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_nopad_bin;

@@ -28,4 +28,4 @@ CREATE TABLE IF NOT EXISTS dispatch_outbox (
     schedule BIGINT NOT NULL,
     trace TEXT
 );
-CREATE INDEX IF NOT EXISTS dispatch_outbox_name ON dispatch_outbox (name);
+CREATE INDEX IF NOT EXISTS dispatch_outbox_name ON dispatch_outbox (name, kind, id);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -105,6 +106,40 @@ class WorkerRosterTests {
 
         assertThat(task("Ada").attempt()).returns(null, WorkerEntry.Attempt::trace);
         assertThat(roster.extras().traces()).isEmpty();
+    }
+
+    @Test
+    void loadedWorkerWaitsForItsLastRowOfTheOutboxHoweverLateTurnsBegin() {
+        roster = WorkerRoster.stored(0);
+        enlist("Ada");
+        roster.awaitOutbox("Ada");
+        now += 3_600_000;
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        assertThat(roster.apply(new Receipt("Ada", 1, 0), 0, () -> true, true, now))
+                .isTrue();
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        assertThat(roster.apply(new Receipt("Ada", 2, 0), 0, () -> true, false, now))
+                .isTrue();
+        begin(GOTHAM);
+    }
+
+    @Test
+    void rowThatWasReadBeforeItsDeletionIsNotAppliedAgain() {
+        roster = WorkerRoster.stored(0);
+        exchange(GOTHAM, 10, List.of());
+        Receipt row = new Receipt("Ada", 1, 0);
+        AtomicInteger applied = new AtomicInteger();
+        Runnable apply = () -> roster.apply(row, 0, () -> applied.incrementAndGet() > 0, false, now);
+
+        apply.run();
+        apply.run();
+        assertThat(roster.unsaved(1).receipts()).containsExactly(row);
+        roster.markSaved(GOTHAM, roster.position(), false);
+        apply.run();
+
+        assertThat(roster.unsaved(1).receipts()).isEmpty();
+        assertThat(applied).hasValue(1);
     }
 
     @Test

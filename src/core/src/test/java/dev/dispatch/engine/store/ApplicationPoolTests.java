@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -37,6 +40,10 @@ import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.UserCredentialsDataSourceAdapter;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** The store works with the pool of an application, whatever its settings are. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -165,6 +172,57 @@ class ApplicationPoolTests {
             openAndSave(new LazyConnectionDataSourceProxy(adapter));
         }
         assertThat(names(url, "shop.dispatch_workers")).containsExactly("Ada");
+    }
+
+    @Test
+    void subclassThatChoosesTheSchemaIsNotBypassed() {
+        String url = PostgresqlServer.shared().createDatabase();
+        PostgresqlServer.execute(url, "CREATE SCHEMA shop");
+        try (HikariDataSource pool = new HikariDataSource() {
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                connection.setSchema("shop");
+                return connection;
+            }
+        }) {
+            ItemApplication.pool(url).copyStateTo(pool);
+            openAndSave(pool);
+        }
+
+        assertThat(names(url, "shop.dispatch_workers")).containsExactly("Ada");
+    }
+
+    @Test
+    void changeAfterACommitNeedsNoSecondConnection() {
+        try (HikariDataSource pool = ItemApplication.pool(TestDatabase.SQLITE.create(folder))) {
+            pool.setMaximumPoolSize(1);
+            pool.setAutoCommit(false);
+            WorkerTable table = new WorkerTable(new ApplicationDatabase(pool), "shop");
+            table.open();
+            Outbox outbox = new Outbox(table, pool);
+            RosterId sites = new RosterId("sites", 5);
+            OutboxRow row = new OutboxRow(
+                    0,
+                    sites,
+                    OutboxRow.Operation.RUN,
+                    1,
+                    WorkerRoster.Result.ofNew("Ada", new byte[0], WorkerEntry.Deadline.planned(0, 0)));
+
+            new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
+                outbox.add(row);
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCompletion(int outcome) {
+                        outbox.addBehindOthers(row);
+                    }
+                });
+            });
+
+            assertThat(Outbox.first(table, Set.of(sites), Set.of(), 1))
+                    .singleElement()
+                    .matches(Outbox.Committed::isFollowed);
+        }
     }
 
     @ParameterizedTest

@@ -115,6 +115,20 @@ class PoolLimitTests {
         return kind.limit();
     }
 
+    @Test
+    void turnsThatHaveReturnedTheOnlyConnectionWaitTogether() {
+        pool.setMaximumPoolSize(1);
+        AtomicInteger queried = new AtomicInteger();
+
+        begin(kind(), 3, () -> {
+            new JdbcTemplate(pool).execute("SELECT 1");
+            queried.incrementAndGet();
+            return end.join();
+        });
+
+        await().until(() -> now.addAndGet(1_000) > 0 && queried.get() == 3);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"query", "transaction", "proxy", "JPA transaction", "JPA query"})
     void burstLeavesTheApplicationAFifthOfItsPool(String way) {

@@ -68,12 +68,12 @@ class ScheduleReviewTests {
             Integer.class,
             START);
 
-    private static Object roster(Object holder) {
-        return Objects.requireNonNull(ReflectionTestUtils.getField(holder, "roster"));
+    private static Object field(Object holder, String name) {
+        return Objects.requireNonNull(ReflectionTestUtils.getField(holder, name));
     }
 
     private ScheduleReview<?> newInstance() {
-        ManualRoster<?> roster = (ManualRoster<?>) roster(workers);
+        ManualRoster<?> roster = (ManualRoster<?>) field(workers, "rosters");
         return new ScheduleReview<>(roster.kind(), roster, workers::now);
     }
 
@@ -237,7 +237,8 @@ class ScheduleReviewTests {
     private void restore(String name, String state, long lastDueAt, Instant next) {
         WorkerEntry task = new WorkerEntry(
                 state.getBytes(UTF_8), 1, lastDueAt, 0, 0, false, 0, null, null, Deadline.UNKNOWN, Roster.NEVER, 0);
-        ((Roster) roster(roster(workers))).restore(new WorkerSnapshot(name, task, 1, 0, next.toEpochMilli(), 0, null));
+        ((Roster) field(field(workers, "rosters"), "roster"))
+                .restore(new WorkerSnapshot(name, task, 1, 0, next.toEpochMilli(), 0, null));
     }
 
     @Test

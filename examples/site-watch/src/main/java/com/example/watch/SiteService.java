@@ -9,11 +9,11 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** Keeps the sites in a table. A site has a worker if and only if it has a row, whichever instance is killed when. */
 @Service
-class Sites {
+class SiteService {
     private final JdbcClient jdbc;
     private final Workers<Site> workers;
 
-    Sites(JdbcClient jdbc, Workers<Site> workers) {
+    SiteService(JdbcClient jdbc, Workers<Site> workers) {
         this.jdbc = jdbc;
         this.workers = workers;
     }
