@@ -22,6 +22,8 @@ class ComposeTests {
                 "DISPATCH_BIND_ADDRESS",
                 "DISPATCH_STORE_TYPE",
                 "DISPATCH_STORE_FILE"));
+        // only for applications
+        settings.removeAll(List.of("DISPATCH_STORE_DATA_SOURCE", "DISPATCH_STORE_INITIALIZE_SCHEMA"));
 
         assertThat(compose.at("services.center.environment").propertyNames())
                 .containsExactlyInAnyOrderElementsOf(settings);
