@@ -194,7 +194,9 @@
                                         <include>dev/dispatch/worker/*.java</include>
                                         <include>dev/dispatch/registry/*.java</include>
                                     </sourceFileIncludes>
-                                    <doclint>all,-missing</doclint>
+                                    <!-- Takes the engine from its jar: its sources import optional libraries -->
+                            <additionalOptions>--source-path "${project.build.directory}"</additionalOptions>
+                            <doclint>all,-missing</doclint>
                                     <detectOfflineLinks>false</detectOfflineLinks>
                                 </configuration>
                             </execution>

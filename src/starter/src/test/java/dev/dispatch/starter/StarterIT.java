@@ -29,6 +29,7 @@ import org.springframework.web.client.RestClient;
 class StarterIT {
     private static final Path CLASSES =
             Path.of("src/starter/target/test-classes").toAbsolutePath();
+    private static final Path BUNDLE = Path.of("src/bundle/src/main/resources").toAbsolutePath();
     private static final String MAIN = HostApplication.class.getName();
     private static final String TURN = "Turn of a worker from ";
 
@@ -164,12 +165,11 @@ class StarterIT {
     }
 
     private Program start(Host host, With with) throws IOException {
-        // The released coordinates open the console by themselves
-        String local = with == With.BUNDLE ? "-Dnothing" : "-Ddispatch.web.local=true";
+
         // Only the application's own Hazelcast must obey hazelcast.jmx
         return host == Host.OWN_HAZELCAST
-                ? start(classPath(host, with), local, "-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30))
-                : start(classPath(host, with), local);
+                ? start(classPath(host, with), "-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30))
+                : start(classPath(host, with));
     }
 
     private Program start(String classPath, String... flags) throws IOException {
@@ -184,6 +184,9 @@ class StarterIT {
                 "--management.endpoint.health.show-details=always",
                 "--dispatch.cluster.name=host-" + ports,
                 "--dispatch.cluster.port=" + ports));
+        if (!classPath.contains(BUNDLE.toString())) { // whose defaults open the console
+            arguments.add("--dispatch.web.local=true");
+        }
         Program program = Program.java(folder, arguments);
         programs.add(program);
         return program;
@@ -211,9 +214,7 @@ class StarterIT {
     }
 
     private static String classPath(Host host, With with) throws IOException {
-        Stream<Path> own = with == With.BUNDLE
-                ? Stream.of(CLASSES, Path.of("src/bundle/src/main/resources").toAbsolutePath())
-                : Stream.of(CLASSES);
+        Stream<Path> own = with == With.BUNDLE ? Stream.of(CLASSES, BUNDLE) : Stream.of(CLASSES);
         return Stream.concat(own, host.jars(folder, with).stream())
                 .map(Path::toString)
                 .collect(joining(File.pathSeparator));
