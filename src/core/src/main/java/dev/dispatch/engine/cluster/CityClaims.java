@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -40,6 +41,21 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
      * @param seal derived from its password, to compare passwords without sending them
      */
     public record Claim(UUID member, String where, String seal) {}
+
+    /**
+     * Creates this instance with a city, and checks its settings. An instance that starts at the same time may not know this one yet, and
+     * take over its claim. Unless the city is configured, this one then claims the next.
+     */
+    LocalInstance admit(Function<String, LocalInstance> instance) {
+        while (true) {
+            LocalInstance self = instance.apply(claim());
+            Claim holder = tryRenew(self);
+            if (holder == null || properties.city() != null) {
+                requireFree(self.city(), holder);
+                return self;
+            }
+        }
+    }
 
     /** Claims the configured city, or the first free one; refuses the start if a live instance has it, or none is free. */
     String claim() {
@@ -97,9 +113,14 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
      *     have started apart
      */
     public void renew(LocalInstance self) {
+        requireFree(self.city(), tryRenew(self));
+    }
+
+    /** The claim of another live instance that has the city; null if it is ours. */
+    private @Nullable Claim tryRenew(LocalInstance self) {
         requireSameSettings();
         Claim mine = new Claim(self.id(), self.url(), key.derive(SEAL));
-        requireFree(self.city(), RETRY.<@Nullable Claim>invoke(() -> claim(self.city(), mine)));
+        return RETRY.<@Nullable Claim>invoke(() -> claim(self.city(), mine));
     }
 
     private void requireFree(String city, @Nullable Claim holder) {

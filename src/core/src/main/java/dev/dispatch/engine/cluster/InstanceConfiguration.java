@@ -49,8 +49,6 @@ class InstanceConfiguration {
     @Bean
     LocalInstance localInstance(
             HazelcastInstance hazelcast, CityClaims claims, InstantSource clusterClock, Announcements announcements) {
-        LocalInstance self = new LocalInstance(hazelcast, clusterClock, claims.claim(), announcements::announce);
-        claims.renew(self);
-        return self;
+        return claims.admit(city -> new LocalInstance(hazelcast, clusterClock, city, announcements::announce));
     }
 }

@@ -1,7 +1,9 @@
 package dev.dispatch.engine.cluster;
 
 import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
@@ -12,6 +14,7 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.TestSettings;
 import java.util.List;
+import java.util.UUID;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,28 @@ class CityClaimsTests {
         assertThatThrownBy(() -> claims.claim())
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContaining("start it again");
+    }
+
+    @Test
+    void instanceWhoseClaimIsTakenOverDuringItsStartGetsTheNextCity() {
+        HazelcastInstance member = factory.newHazelcastInstance(config());
+        UUID other = factory.newHazelcastInstance(config())
+                .getCluster()
+                .getLocalMember()
+                .getUuid();
+        DispatchProperties properties = TestSettings.of();
+        CityClaims claims = new CityClaims(member, new InstanceConfiguration().passwordKey(properties), properties);
+
+        LocalInstance self = claims.admit(city -> {
+            member.getMap(CityClaims.MAP).set("Gotham", new Claim(other, "", ""));
+            return mock(call -> switch (call.getMethod().getName()) {
+                case "city" -> city;
+                case "id" -> member.getCluster().getLocalMember().getUuid();
+                default -> "";
+            });
+        });
+
+        assertThat(self.city()).isEqualTo("Metropolis");
     }
 
     private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {
