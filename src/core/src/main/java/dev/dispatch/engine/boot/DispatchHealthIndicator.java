@@ -76,7 +76,9 @@ final class DispatchHealthIndicator
     private Health cluster(Instances instances) {
         String trouble = !instances.areEnough() && instances.self().state() != Instance.State.JOINING
                 ? instances.shortage()
-                : engine.alone().warning();
+                : instances.mandate().isDenied()
+                        ? instances.mandate().reason()
+                        : engine.alone().warning();
         return status(trouble == null)
                 .withDetail("instance", instances.self().city())
                 .withDetail("state", instances.self().state().name())

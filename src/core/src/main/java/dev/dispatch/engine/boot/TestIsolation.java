@@ -51,12 +51,15 @@ final class TestIsolation {
                         source -> !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
                 .filter(source -> !FOREIGN.contains(source.getName()))
                 .toList()));
-        isIsolated =
-                sources.contains(TEST_PROPERTIES) && !isSetByTest("dispatch.cluster.name", "dispatch.cluster.members");
+        isIsolated = isTest() && !isSetByTest("dispatch.cluster.name", "dispatch.cluster.members");
     }
 
     private boolean isSetByTest(String... names) {
         return Stream.of(names).anyMatch(name -> test.bind(name, String[].class).isBound());
+    }
+
+    boolean isTest() {
+        return sources.contains(TEST_PROPERTIES);
     }
 
     boolean dropsStore() {

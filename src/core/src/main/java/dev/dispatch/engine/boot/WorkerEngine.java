@@ -13,11 +13,13 @@ import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
+import dev.dispatch.engine.quorum.Candidacy;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.WakeStore;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.WorkerStore;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -42,12 +45,15 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.core.Ordered;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /**
@@ -55,7 +61,11 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
  * those of the application.
  */
 final class WorkerEngine
-        implements SmartLifecycle, BeanFactoryAware, ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
+        implements SmartLifecycle,
+                BeanFactoryAware,
+                ApplicationRunner,
+                Ordered,
+                ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
     /** Starts before the web server and stops after it, so requests can always use workers. */
     private static final int PHASE = DEFAULT_PHASE - 4_096;
 
@@ -68,6 +78,9 @@ final class WorkerEngine
     /** How long turns wait for the application to become ready. A runner may never return, or wait for a turn. */
     private static final Duration START = Duration.ofSeconds(30);
 
+    /** Enough to take over from instances that have crashed elsewhere. Afterwards the web server starts, and can say what is wrong. */
+    private static final Duration ADMISSION = Duration.ofSeconds(20);
+
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final Map<String, KindRunner<?>> kinds = new ConcurrentSkipListMap<>();
@@ -76,9 +89,13 @@ final class WorkerEngine
     private final InstantSource clock = InstantSource.system();
     private final @Nullable BeanFactory database;
     private volatile Optional<WorkerStore> store = Optional.empty();
+    /** Empty without a store, and in an isolated test. */
+    private volatile Optional<Candidacy> candidacy = Optional.empty();
+
     private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
     private @Nullable ConfigurableListableBeanFactory application;
     private boolean awaitsReadiness;
+    private volatile boolean isAdmitted;
     private boolean takesTurns;
     private volatile boolean running;
 
@@ -87,8 +104,9 @@ final class WorkerEngine
      *
      * @param context has everything but {@link EmbeddedInstance}, and is not refreshed
      * @param database the application, if its database keeps the workers
+     * @param isTest whether other clusters may keep the same kinds in the store, as tests with names of their own do
      */
-    WorkerEngine(AnnotationConfigApplicationContext context, @Nullable BeanFactory database) {
+    WorkerEngine(AnnotationConfigApplicationContext context, @Nullable BeanFactory database, boolean isTest) {
         this.context = context;
         this.database = database;
         context.register(EmbeddedInstance.class);
@@ -97,6 +115,8 @@ final class WorkerEngine
                 () -> config -> config.getMemberAttributeConfig()
                         .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
                         .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
+        // Before the member, which needs the rows of the others
+        context.registerBean(Candidacy.class, () -> openStore(isTest ? Set.of() : kinds.keySet()));
         // A reservation must not wait for a lost backup
         context.registerBean(
                 "rates",
@@ -154,7 +174,12 @@ final class WorkerEngine
             throw e;
         }
         running = true;
-        store.ifPresent(this::awaitLoaded);
+        try {
+            isAdmitted = awaitAdmission();
+        } catch (StartRefusedException e) {
+            stop();
+            throw e;
+        }
         background.setErrorHandler(context.getBean(TaskFailures.class).of("schedules"));
         background.initialize();
         if (awaitsReadiness) {
@@ -163,6 +188,28 @@ final class WorkerEngine
         } else {
             takeTurns();
         }
+    }
+
+    /** Returns false if this instance may not act yet, as it cannot join those that do. */
+    private boolean awaitAdmission() {
+        if (!candidacy.map(each -> each.awaitMandate(ADMISSION)).orElse(true)) {
+            return false;
+        }
+        store.ifPresent(this::awaitLoaded);
+        return true;
+    }
+
+    /** The first runner. Until this instance is admitted, the application is not ready, and its runners wait. */
+    @Override
+    public void run(ApplicationArguments arguments) {
+        while (!isAdmitted) {
+            isAdmitted = awaitAdmission();
+        }
+    }
+
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
     }
 
     /** So that a runner of the application finds its workers, however many there are. */
@@ -186,7 +233,10 @@ final class WorkerEngine
     }
 
     private synchronized void takeTurnsUnready() {
-        if (!takesTurns) {
+        if (!isAdmitted && running && !instances().mandate().isGranted()) {
+            var unused =
+                    background.schedule(this::takeTurnsUnready, clock.instant().plus(START));
+        } else if (!takesTurns) {
             log.warn("The application is not ready after {} s; turns begin all the same", START.toSeconds());
             takeTurns();
         }
@@ -208,11 +258,26 @@ final class WorkerEngine
             kind.endTurns();
             kind.interruptTurns();
         });
+        candidacy.ifPresent(Candidacy::stop);
+    }
+
+    /** Opens the store, if there is one. An isolated test is alone, whoever else uses the store. */
+    private @Nullable Candidacy openStore(Set<String> ownKinds) {
+        DispatchProperties properties = context.getBean(DispatchProperties.class);
+        TaskFailures failures = context.getBean(TaskFailures.class);
+        store = WorkerStore.open(properties, database, failures);
+        candidacy = store.filter(opened -> !context.containsBean(TestIsolation.MEMBER))
+                .map(opened -> new Candidacy(opened.instances(), properties, Set.copyOf(ownKinds), failures));
+        return candidacy.orElse(null);
     }
 
     private void startKinds() {
         DispatchProperties properties = context.getBean(DispatchProperties.class);
-        store = WorkerStore.open(properties, database, context.getBean(TaskFailures.class));
+        candidacy.ifPresent(each -> {
+            instances().obey(each::mandate);
+            store.orElseThrow().obey(each::mandate);
+            each.start(context.getBean(HazelcastInstance.class), clients.values());
+        });
         HeapBudget heap = HeapBudget.of(instances(), properties, clients.values());
         List<PoolGate> gates = ApplicationPool.findAll(Objects.requireNonNull(application)).stream()
                 .map(pool -> new PoolGate(pool, clock))
@@ -297,6 +362,8 @@ final class WorkerEngine
         kinds.values().forEach(kind -> kind.refuse("This instance is stopping, and accepts no more calls"));
         kinds.values().forEach(KindRunner::stop);
         store.ifPresent(WorkerStore::stop);
+        candidacy.ifPresent(Candidacy::stop);
+        store.ifPresent(WorkerStore::close);
         clients.values().forEach(RosterClient::close);
     }
 

@@ -77,7 +77,7 @@ class WorkersAutoConfiguration {
                 "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
         context.registerBean(Meters.class, () -> hasMicrometer ? MicrometerMeters.of(application) : Meters.NONE);
         context.registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
-        return new WorkerEngine(context, store == StoreType.APPLICATION ? application : null);
+        return new WorkerEngine(context, store == StoreType.APPLICATION ? application : null, test.isTest());
     }
 
     /** Hazelcast logs each connection to a lost member, and more that is expected, with stack traces. */

@@ -110,10 +110,15 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
      * Renews the claim with the current URL, and with the new member id after a merge.
      *
      * @throws StartRefusedException if a setting differs from that of an older instance, or another live instance has the city: the two
-     *     have started apart
+     *     have started apart. An application whose city is not configured takes another one instead
      */
     public void renew(LocalInstance self) {
-        requireFree(self.city(), tryRenew(self));
+        Claim holder = tryRenew(self);
+        while (holder != null && properties.city() == null && self.mayRename()) {
+            self.rename(claim());
+            holder = tryRenew(self);
+        }
+        requireFree(self.city(), holder);
     }
 
     /** The claim of another live instance that has the city; null if it is ours. */

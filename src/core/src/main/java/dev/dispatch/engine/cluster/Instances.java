@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.context.event.EventListener;
@@ -55,6 +56,8 @@ public class Instances {
 
     /** The members that were seen, less those that have left gracefully or were replaced. */
     private final Set<UUID> expected = new HashSet<>();
+
+    private volatile Supplier<Mandate> quorum = () -> Mandate.ALWAYS;
 
     Instances(
             HazelcastInstance hazelcast,
@@ -183,6 +186,16 @@ public class Instances {
 
     public LocalInstance self() {
         return self;
+    }
+
+    /** Has a quorum decide whether this instance may act; to be called before the start. */
+    public void obey(Supplier<Mandate> decision) {
+        quorum = decision;
+    }
+
+    /** A local read that knows of each member that was lost before the call. */
+    public Mandate mandate() {
+        return quorum.get();
     }
 
     /** Whether there are enough instances to take turns and to accept commands. Drained ones do not count. */

@@ -23,13 +23,14 @@ public class LocalInstance {
     private final HazelcastInstance hazelcast;
     private final Consumer<Instance> announcer;
     private final InstantSource clock;
-    private final String city;
+    private volatile String city;
     private final InetAddress address;
 
     private Supplier<String> url = () -> "";
     private UnaryOperator<Instance> figures = UnaryOperator.identity();
     private Instance.State state = Instance.State.ACTIVE;
     private boolean hasArrived;
+    private boolean mayRename = true;
     private long lossAt;
 
     LocalInstance(HazelcastInstance hazelcast, InstantSource clock, String city, Consumer<Instance> announcer) {
@@ -50,6 +51,7 @@ public class LocalInstance {
     public synchronized void extend(Supplier<String> url, UnaryOperator<Instance> figures) {
         this.url = url;
         this.figures = figures;
+        mayRename = false; // that program has used the name
     }
 
     /** The id of the member; a new one after this instance has merged back into the cluster. */
@@ -59,6 +61,16 @@ public class LocalInstance {
 
     public String city() {
         return city;
+    }
+
+    synchronized boolean mayRename() {
+        return mayRename;
+    }
+
+    synchronized void rename(String free) {
+        log.info("{} is taken by another instance; this one is now {}", city, free);
+        city = free;
+        announceAgain();
     }
 
     /** The address at which other instances reach this one. It stays the same until the process ends. */

@@ -7,6 +7,7 @@ import static org.springframework.http.HttpStatus.NOT_FOUND;
 import dev.dispatch.engine.cluster.AloneCheck;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Mandate;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -17,7 +18,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 /** The API of the instances. Its paths and fields were released with the word "center". */
 record InstancesController(Supplier<Instances> instances, Supplier<AloneCheck> alone) {
-    /** The instances of the application; {@code warning} says if this one misses the others. */
+    /** The instances of the application; {@code warning} says if this one misses the others, or may not act. */
     record InstancesResource(
             List<InstanceResource> centers, @Nullable String warning) {
         record InstanceResource(UUID id, String city, Instance.State state, boolean self) {}
@@ -25,12 +26,13 @@ record InstancesController(Supplier<Instances> instances, Supplier<AloneCheck> a
 
     ServerResponse list(ServerRequest request) {
         parameters(request);
+        Mandate mandate = instances.get().mandate();
         return json(new InstancesResource(
                 instances.get().all().stream()
                         .map(each -> new InstancesResource.InstanceResource(
                                 each.id(), each.city(), each.state(), each.self()))
                         .toList(),
-                alone.get().warning()));
+                mandate.isDenied() ? mandate.reason() : alone.get().warning()));
     }
 
     /** Needs no protection from other sites: they cannot read the id. */

@@ -6,8 +6,10 @@ import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.InTerm;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
@@ -48,6 +50,7 @@ public record RosterClient(
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
+    private static final String REFUSED = "the call is refused";
     private static final String UNKNOWN = "the change may or may not have been made";
 
     public RosterClient(Rosters rosters, Instances instances, RosterMerges merges, DispatchProperties properties) {
@@ -77,24 +80,64 @@ public record RosterClient(
     @Override
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
         int mergesBefore = merges.started();
-        requireWritable();
         long start = nanoTime.getAsLong();
+        long term = awaitTerm(start, REFUSED);
+        requireWritable();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
+        while (true) {
+            Map<Integer, R> answers = execute(commands, start, term, mergesBefore);
+            // An instance was lost meanwhile, perhaps with the backup. The change counts once it is made in the new
+            // term
+            long present = awaitTerm(start, UNKNOWN);
+            if (present == term) {
+                before.forEach((key, position) -> awaitSaved(start, key, position));
+                requireStillWritable(mergesBefore);
+                return answers;
+            }
+            requireStillWritable(mergesBefore);
+            term = present;
+        }
+    }
+
+    private <R> Map<Integer, R> execute(
+            Map<Integer, ? extends RosterCommand<R>> commands, long start, long term, int mergesBefore) {
         Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
-        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, command)));
+        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, InTerm.of(term, command))));
         Map<Integer, R> answers = new HashMap<>();
         commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable R>> repeat = () -> {
                 requireStillWritable(mergesBefore);
-                return rosters.submit(key, command);
+                return rosters.submit(key, InTerm.of(awaitTerm(start, UNKNOWN), command));
             };
             answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
         });
-        before.forEach((key, position) -> awaitSaved(start, key, position));
-        requireStillWritable(mergesBefore);
         return answers;
+    }
+
+    /** Waits until it is decided whether this instance may act, and returns its term. */
+    private long awaitTerm(long start, String effect) {
+        while (true) {
+            Mandate mandate = requireNotDenied(effect);
+            if (mandate.isGranted()) {
+                return mandate.term();
+            }
+            if (nanoTime.getAsLong() - start > TIMEOUT.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                throw new WorkersUnavailableException(
+                        "The instances have not agreed yet which of them go on; " + effect, null);
+            }
+            parkNanos.accept(RETRY_DELAY.toNanos());
+        }
+    }
+
+    private Mandate requireNotDenied(String effect) {
+        Mandate mandate = instances.mandate();
+        if (mandate.isDenied()) {
+            throw new WorkersUnavailableException(mandate.reason() + "; " + effect, null);
+        }
+        return mandate;
     }
 
     /** Waits until the store has all changes of a roster that were made since it was at a position. */
@@ -125,6 +168,7 @@ public record RosterClient(
     /** Without a store, rosters that do not exist yet have no answer. */
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        requireNotDenied(REFUSED); // the copies here may be outdated
         return query(nanoTime.getAsLong(), keys, query);
     }
 
@@ -135,9 +179,9 @@ public record RosterClient(
                 answers -> answers.size() == keys.size() || !rosters.areStored());
     }
 
-    /** Whether rosters may change now: there are enough instances, and this one does not merge with others. */
+    /** Whether rosters may change now: there are enough instances, and this one may act and does not merge with others. */
     public boolean isWritable() {
-        return instances.areEnough() && !merges.inProgress();
+        return instances.areEnough() && instances.mandate().isGranted() && !merges.inProgress();
     }
 
     public void close() {

@@ -94,6 +94,13 @@ public class Rosters {
         return submit(key, command).thenApplyAsync(command::answer, Runnable::run);
     }
 
+    /** Has all rosters of a term up to this one loaded again. */
+    public CompletableFuture<Void> retire(long term) {
+        return CompletableFuture.allOf(keys.stream()
+                .map(key -> submit(key, new WorkerCommand.Retire(term)).toCompletableFuture())
+                .toArray(CompletableFuture[]::new));
+    }
+
     /** Asks for the sizes, deadlines and homes of rosters. Those that do not exist yet have no answer. */
     public CompletionStage<Map<Integer, RosterQuery.SweepReport>> sweep(Set<Integer> keys) {
         return submit(keys, new RosterQuery.Sweep(instances.self().id()));

@@ -88,6 +88,16 @@ final class ChangeLog {
                 : changes.stream().map(Change::name).collect(Collectors.toSet())::contains;
     }
 
+    /** The names whose changes are listed; all if some were dropped. */
+    Predicate<String> listed() {
+        return overflowed ? name -> true : changes.stream().map(Change::name).collect(Collectors.toSet())::contains;
+    }
+
+    /** Leaves the positions invalid, as a merge does. */
+    void forget(Predicate<String> names) {
+        changes.removeIf(change -> names.test(change.name()));
+    }
+
     long end() {
         return end;
     }

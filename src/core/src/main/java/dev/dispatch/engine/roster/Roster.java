@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -317,13 +318,45 @@ public abstract class Roster {
      * ended on one side is gone; else its later state wins. The epoch decides where the
      * roster lives, but nothing about workers.
      *
-     * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order.
+     * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order. Rosters of different terms have
+     * rules of their own; see {@link WorkerRoster#mergedWith}.
      */
     @SuppressWarnings("unchecked") // as empty() says
     public static <R extends Roster> R merge(R a, R b) {
-        Roster merged = a.empty();
-        merged.addBoth(a, b);
-        return (R) merged;
+        return (R) a.mergedWith(b);
+    }
+
+    /** May return this roster, but never the other one, which stays unchanged. */
+    protected Roster mergedWith(Roster other) {
+        Roster merged = empty();
+        merged.addBoth(this, other);
+        return merged;
+    }
+
+    /** Whether the store may have later changes. Commands and queries then treat the roster as not loaded. */
+    public boolean isStale() {
+        return false;
+    }
+
+    /** Has a roster of a term up to this one count as {@linkplain #isStale stale}. */
+    public void retire(long term) {}
+
+    /** Merges a stale roster with one from the store, which may become the result. */
+    public Roster refreshed(Roster loaded) {
+        return this;
+    }
+
+    /** Removes all traces of some names, before a merge. */
+    protected void forget(Predicate<String> names) {
+        if (changes != null) {
+            changes.forget(names);
+        }
+        tombstones.values().forEach(each -> each.entries.keySet().removeIf(names));
+        for (int slot = workers.size() - 1; slot >= 0; slot--) {
+            if (names.test(workers.name[slot])) {
+                workers.remove(slot);
+            }
+        }
     }
 
     private void addBoth(Roster a, Roster b) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * roster commits its result. Partition threads never decode the state. Times are in epoch milliseconds.
  *
  * @param state as the application encodes it
- * @param version raised by each change; the higher one wins in a merge and in the store
+ * @param version raised by each change; the higher one wins in the store, and in a merge of equal terms
  * @param lastDueAt the deadline of the last turn that was committed; {@link #NO_TURN} before the first
  * @param tookMillis the duration of the last attempt that has ended
  * @param heldUntil no attempt begins before
@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempt the one that runs; null if none does
  * @param schedule see {@link Deadline}, as for {@code plannedAt}
  * @param edit the checksum of all states that callers have set instead of another one; 0 before the first. Part of the id of a turn
+ * @param term of the cluster at the last change; see {@link WorkerRoster#enter}
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 public record WorkerEntry(
@@ -37,7 +38,8 @@ public record WorkerEntry(
         @Nullable Attempt attempt,
         long schedule,
         long plannedAt,
-        int edit) {
+        int edit,
+        long term) {
     public static final long NO_TURN = Long.MIN_VALUE;
 
     /** The attempt after so many losses is the last one until somebody resumes the worker. */
@@ -46,7 +48,8 @@ public record WorkerEntry(
     /** Lost processes can start again meanwhile. */
     private static final long HOLD_AFTER_LOSSES_MILLIS = 10_000;
 
-    static final Comparator<WorkerEntry> ORDER = Comparator.comparingLong(WorkerEntry::version)
+    static final Comparator<WorkerEntry> ORDER = Comparator.comparingLong(WorkerEntry::term)
+            .thenComparingLong(WorkerEntry::version)
             .thenComparingLong(entry -> entry.attempt == null ? 0 : entry.attempt.token())
             .thenComparing(WorkerEntry::state, Arrays::compare)
             .thenComparing(WorkerEntry::paused)
@@ -123,7 +126,7 @@ public record WorkerEntry(
 
     /** The entry of a new worker. */
     public WorkerEntry(byte[] state, Deadline first, long now) {
-        this(state, now, NO_TURN, 0, 0, false, 0, null, null, first.schedule(), first.plannedAt(), 0);
+        this(state, now, NO_TURN, 0, 0, false, 0, null, null, first.schedule(), first.plannedAt(), 0, 0);
     }
 
     /** The entry of a worker of a {@link WorkerRoster}. */
@@ -214,7 +217,8 @@ public record WorkerEntry(
                 null,
                 next.schedule(),
                 next.plannedAt(),
-                edit);
+                edit,
+                term);
     }
 
     WorkerEntry failed(String message, Attempt ended, int took, long now, long nextVersion) {
@@ -235,7 +239,8 @@ public record WorkerEntry(
                 null,
                 next.schedule(),
                 next.plannedAt(),
-                nextEdit);
+                nextEdit,
+                term);
     }
 
     private int checksum(byte[] nextState) {
@@ -259,11 +264,31 @@ public record WorkerEntry(
                 attempt,
                 next.schedule(),
                 next.plannedAt(),
-                edit);
+                edit,
+                term);
     }
 
     WorkerEntry steered(boolean nowPaused, long nextVersion) {
         return with(nextVersion, tookMillis, 0, nowPaused, 0, failure, attempt);
+    }
+
+    WorkerEntry changedIn(long present) {
+        return present <= term
+                ? this
+                : new WorkerEntry(
+                        state,
+                        version,
+                        lastDueAt,
+                        tookMillis,
+                        heldUntil,
+                        paused,
+                        losses,
+                        failure,
+                        attempt,
+                        schedule,
+                        plannedAt,
+                        edit,
+                        present);
     }
 
     /** An entry with the same state and schedule. */
@@ -276,7 +301,19 @@ public record WorkerEntry(
             @Nullable Failure last,
             @Nullable Attempt running) {
         return new WorkerEntry(
-                state, nextVersion, lastDueAt, took, until, isPaused, lost, last, running, schedule, plannedAt, edit);
+                state,
+                nextVersion,
+                lastDueAt,
+                took,
+                until,
+                isPaused,
+                lost,
+                last,
+                running,
+                schedule,
+                plannedAt,
+                edit,
+                term);
     }
 
     private Failure failure(Attempt ended, long now, String message) {

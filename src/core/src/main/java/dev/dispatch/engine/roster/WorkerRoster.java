@@ -68,6 +68,8 @@ public final class WorkerRoster extends Roster {
      */
     private boolean isMerged;
 
+    private Lineage lineage = Lineage.NONE;
+
     /**
      * What a process tells the roster.
      *
@@ -75,13 +77,20 @@ public final class WorkerRoster extends Roster {
      * @param request null if the roster does not live there: a former home only delivers its last results
      * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
      * @param running the tokens of attempts without a result yet
+     * @param term see {@link #enter}
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record Exchange(
-            Placement here, UUID process, @Nullable Request request, long firstToken, Results results, long[] running) {
+            Placement here,
+            UUID process,
+            @Nullable Request request,
+            long firstToken,
+            Results results,
+            long[] running,
+            long term) {
         /** The same from a former home. */
         public Exchange fromElsewhere() {
-            return new Exchange(here, process, null, firstToken, results, running);
+            return new Exchange(here, process, null, firstToken, results, running, term);
         }
     }
 
@@ -268,7 +277,9 @@ public final class WorkerRoster extends Roster {
             Receipt[] receipts,
             long[] positions,
             boolean isOutnumbered,
-            boolean isMerged) {}
+            boolean isMerged,
+            long[] terms,
+            boolean isStale) {}
 
     public WorkerRoster() {
         this(new EntryColumns());
@@ -292,6 +303,7 @@ public final class WorkerRoster extends Roster {
         restored.load(snapshot);
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
+        restored.lineage = new Lineage(extras.terms(), extras.isStale());
         restored.workers.entries = extras.entries();
         for (int i = 0; i < extras.orphans().length; i++) {
             restored.orphans.put(extras.orphans()[i], extras.attempts()[i]);
@@ -320,12 +332,79 @@ public final class WorkerRoster extends Roster {
                 receipts.keySet().toArray(Receipt[]::new),
                 receipts.values().stream().mapToLong(Long::longValue).toArray(),
                 isOutnumbered,
-                isMerged);
+                isMerged,
+                lineage.terms(),
+                lineage.isStale());
     }
 
     @Override
     protected Roster empty() {
         return new WorkerRoster();
+    }
+
+    /** Notes the term in which the next changes are made; an earlier one changes nothing. */
+    public void enter(long term) {
+        lineage = lineage.entered(term);
+    }
+
+    @Override
+    public boolean isStale() {
+        return lineage.isStale();
+    }
+
+    @Override
+    public void retire(long term) {
+        if (lineage.term() != 0 && lineage.term() <= term) {
+            lineage = lineage.plus(lineage, true);
+        }
+    }
+
+    /**
+     * Of two terms, the later one has the last word. If its roster has gone on from the other one, that has nothing to add. Else it was
+     * loaded from the store, and gets the workers that it has not changed since.
+     */
+    @Override
+    protected Roster mergedWith(Roster roster) {
+        WorkerRoster other = (WorkerRoster) roster;
+        if (lineage.continues(other.lineage)) {
+            return this;
+        }
+        if (other.lineage.continues(lineage)) {
+            WorkerRoster copy = of(other.snapshot(), other.extras());
+            copy.isMerged = true;
+            return copy;
+        }
+        long ahead = lineage.term() - other.lineage.term();
+        return ahead == 0
+                ? plus(other, isStale() || other.isStale())
+                : ahead > 0 ? plus(other.newsFor(this), isStale()) : other.plus(newsFor(other), other.isStale());
+    }
+
+    @Override
+    public Roster refreshed(Roster loaded) {
+        WorkerRoster stored = (WorkerRoster) loaded;
+        return stored.plus(newsFor(stored), false);
+    }
+
+    private WorkerRoster plus(WorkerRoster other, boolean isStale) {
+        WorkerRoster merged = (WorkerRoster) super.mergedWith(other);
+        merged.lineage = lineage.plus(other.lineage, isStale);
+        return merged;
+    }
+
+    /** A copy without the workers that a later roster has changed since, or has ended so long ago that no tombstone is left. */
+    private WorkerRoster newsFor(WorkerRoster later) {
+        Predicate<String> isUnsaved = changes == null ? name -> true : changes.listed();
+        Predicate<String> isOutdated = name -> {
+            int slot = later.workers.find(name);
+            return slot == NameIndex.ABSENT
+                    ? workers.find(name) != NameIndex.ABSENT && !isUnsaved.test(name)
+                    : later.workers.entries[slot].term() > lineage.term();
+        };
+        WorkerRoster news = of(snapshot(), extras());
+        news.forget(isOutdated);
+        news.receipts.keySet().removeIf(row -> isOutdated.test(row.name()));
+        return news;
     }
 
     @Override
@@ -365,7 +444,8 @@ public final class WorkerRoster extends Roster {
             if (given.trace() != null) {
                 traces.put(name, given.trace());
             }
-            WorkerEntry first = new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now);
+            WorkerEntry first =
+                    new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now).changedIn(lineage.term());
             return new WorkerSnapshot(name, first, at, 0, given.next().at(), 0, null);
         });
     }
@@ -557,7 +637,8 @@ public final class WorkerRoster extends Roster {
     }
 
     private void change(int slot, WorkerEntry entry, long nextTurnAt, boolean isToBeSaved) {
-        workers.entries[slot] = entry;
+        workers.entries[slot] =
+                entry.version() == workers.entries[slot].version() ? entry : entry.changedIn(lineage.term());
         workers.nextTurnAt[slot] = nextTurnAt;
         if (isToBeSaved && changes != null) {
             changes.add(workers.name[slot], null, workers.size());
@@ -569,6 +650,7 @@ public final class WorkerRoster extends Roster {
         if (exchanges.getOrDefault(exchange.process(), Long.MIN_VALUE) >= exchange.firstToken()) {
             return new Answer(new long[0]);
         }
+        enter(exchange.term());
         Request request = exchange.request();
         if (request != null) {
             exchanges.keySet().retainAll(request.processes());

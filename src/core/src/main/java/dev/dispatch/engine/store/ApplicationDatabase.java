@@ -80,7 +80,8 @@ public final class ApplicationDatabase {
             @Override
             public Connection getConnection() {
                 try {
-                    return recognize(own.isPresent() ? own.get().connect() : borrow(pool));
+                    return recognize(
+                            own.isPresent() ? own.get().connect(networkTimeout.multipliedBy(2)) : borrow(pool));
                 } catch (SQLException e) {
                     boolean isAway = e instanceof SQLTransientException
                             || e.getSQLState() == null

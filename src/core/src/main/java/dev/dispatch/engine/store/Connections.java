@@ -85,6 +85,9 @@ public final class Connections extends DelegatingDataSource implements AutoClose
         synchronized (this) {
             lentIn = generation;
             kept = idle.pollFirst();
+            if (kept == null && file != null) {
+                file.requireUnchanged();
+            }
         }
         Connection connection = kept == null ? super.getConnection() : kept;
         InvocationHandler handler = (proxy, method, arguments) -> {

@@ -39,6 +39,9 @@ public abstract class Database {
     /** How long the store and a server wait for each other; zero leaves that to the connections. */
     private final Duration networkTimeout;
 
+    /** Whether that time also replaces a longer one that a connection has. */
+    boolean isImpatient;
+
     /** Does not connect. */
     protected Database(DataSource dataSource, Dialect dialect, String place) {
         this(dataSource, () -> dialect, place, Duration.ZERO);
@@ -95,10 +98,7 @@ public abstract class Database {
     /** Runs statements on one connection, without the two round trips of a transaction. */
     <T> T query(Function<JdbcTemplate, T> statements) {
         try (Connection connection = dataSource.getConnection();
-                Loan loan = new Loan(
-                        connection,
-                        connection.getAutoCommit(),
-                        !networkTimeout.isZero() && connection.getNetworkTimeout() == 0)) {
+                Loan loan = new Loan(connection, connection.getAutoCommit(), replacedTimeout(connection))) {
             loan.begin(networkTimeout);
             return statements.apply(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
         } catch (StoreException e) {
@@ -108,10 +108,16 @@ public abstract class Database {
         }
     }
 
+    /** The timeout of a connection in milliseconds, if {@link #networkTimeout} replaces it; else -1. */
+    private int replacedTimeout(Connection connection) throws SQLException {
+        int millis = networkTimeout.isZero() ? -1 : connection.getNetworkTimeout();
+        return millis == 0 || (isImpatient && millis > networkTimeout.toMillis()) ? millis : -1;
+    }
+
     /** A connection of an application's pool may have no auto-commit and no timeout, and goes back as it came. */
-    private record Loan(Connection connection, boolean hadAutoCommit, boolean needsTimeout) implements AutoCloseable {
+    private record Loan(Connection connection, boolean hadAutoCommit, int hadTimeout) implements AutoCloseable {
         void begin(Duration timeout) throws SQLException {
-            if (needsTimeout) {
+            if (hadTimeout >= 0) {
                 connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
             }
             if (!hadAutoCommit) {
@@ -124,8 +130,8 @@ public abstract class Database {
             if (!hadAutoCommit) {
                 connection.setAutoCommit(false);
             }
-            if (needsTimeout) {
-                connection.setNetworkTimeout(Runnable::run, 0);
+            if (hadTimeout >= 0) {
+                connection.setNetworkTimeout(Runnable::run, hadTimeout);
             }
         }
     }

@@ -17,7 +17,7 @@ public abstract class Dialect {
     public static final Dialect SQLITE = new SqliteDialect();
     public static final Dialect POSTGRESQL = new PostgresqlDialect();
     static final Dialect MYSQL = new MysqlDialect("mysql");
-    static final Dialect MARIADB = new MariadbDialect();
+    static final Dialect MARIADB = new MysqlDialect.Mariadb();
     static final Dialect H2 = new H2Dialect();
 
     // Each with the place of the store, and then the message of the database
@@ -48,6 +48,14 @@ public abstract class Dialect {
 
     /** Selects the names of all tables in the schema of the connection. */
     abstract String selectTables();
+
+    /** An expression for the time of the database, in epoch milliseconds. */
+    abstract String now();
+
+    /** Selects a column of a row, and keeps others from changing that row until the transaction ends. */
+    String lockShared(String column, String from) {
+        return "SELECT " + column + " FROM " + from + " FOR UPDATE";
+    }
 
     /** Ends a query of at most so many rows. */
     String limit(int rows) {

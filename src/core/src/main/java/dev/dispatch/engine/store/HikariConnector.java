@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -49,23 +50,21 @@ record HikariConnector(HikariDataSource pool) {
     }
 
     /** Waits no longer than the pool would. A driver can wait for ever for a server that has accepted the connection. */
-    Connection connect() throws SQLException {
+    Connection connect(Duration atMost) throws SQLException {
+        long millis = Math.min(pool.getConnectionTimeout(), atMost.toMillis());
         CompletableFuture<Connection> attempt = new CompletableFuture<>();
         Thread thread = new Thread(() -> connect(attempt), "worker-store-connect");
         thread.setDaemon(true);
         thread.start();
         try {
-            return attempt.orTimeout(pool.getConnectionTimeout(), TimeUnit.MILLISECONDS)
-                    .get();
+            return attempt.orTimeout(millis, TimeUnit.MILLISECONDS).get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
             if (cause instanceof SQLException failure) {
                 throw failure;
             }
             throw new SQLTransientConnectionException(
-                    cause instanceof TimeoutException
-                            ? "no answer within " + pool.getConnectionTimeout() + " ms"
-                            : String.valueOf(cause),
+                    cause instanceof TimeoutException ? "no answer within " + millis + " ms" : String.valueOf(cause),
                     cause);
         } catch (InterruptedException e) {
             if (!attempt.cancel(false) && !attempt.isCompletedExceptionally()) {

@@ -46,6 +46,16 @@ class MysqlDialect extends Dialect {
     }
 
     @Override
+    String now() {
+        return "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
+    }
+
+    @Override
+    String lockShared(String column, String from) {
+        return "SELECT " + column + " FROM " + from + " LOCK IN SHARE MODE";
+    }
+
+    @Override
     String selectTables() {
         return "SELECT table_name FROM information_schema.tables WHERE table_schema = database()";
     }
@@ -146,5 +156,18 @@ class MysqlDialect extends Dialect {
                 "%s does not understand a statement (%s); Dispatch needs MySQL 8.0.19 or MariaDB 10.6, or later";
             default -> null;
         };
+    }
+
+    /** MariaDB 10.6 and later. Its scripts name another collation than those of MySQL. */
+    static final class Mariadb extends MysqlDialect {
+        Mariadb() {
+            super("mariadb");
+        }
+
+        /** MariaDB has no alias for the new row, and MySQL has deprecated this function. */
+        @Override
+        String onDuplicateKey(String assignments) {
+            return " ON DUPLICATE KEY UPDATE " + assignments.replaceAll("excluded\\.(\\w+)", "VALUES($1)");
+        }
     }
 }

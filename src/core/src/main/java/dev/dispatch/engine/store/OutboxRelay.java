@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.ApplyOutbox;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -52,6 +53,9 @@ public final class OutboxRelay {
 
         /** Whether this instance may change rosters now. */
         boolean isWritable();
+
+        /** See {@link Mandate#term}. */
+        long term();
 
         /** The command that gives a worker the state of a row. */
         WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row);
@@ -140,8 +144,13 @@ public final class OutboxRelay {
                 (id, some) -> kind(id).rosters()
                         .submit(
                                 id.key(),
-                                new ApplyOutbox(
-                                        Objects.requireNonNull(loaded.get(id)).from(), some, now)));
+                                WorkerCommand.InTerm.of(
+                                        kind(id).term(),
+                                        new ApplyOutbox(
+                                                Objects.requireNonNull(loaded.get(id))
+                                                        .from(),
+                                                some,
+                                                now))));
         changes.forEach((id, some) -> {
             long[] refused = answers.get(id); // null if the roster has lost all its copies
             for (ApplyOutbox.Change change : some) {

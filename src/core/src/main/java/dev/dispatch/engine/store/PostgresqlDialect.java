@@ -24,6 +24,18 @@ final class PostgresqlDialect extends Dialect {
     }
 
     @Override
+    String now() {
+        return "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
+    }
+
+    /** The lock of an instance that is cut off ends soon. */
+    @Override
+    String lockShared(String column, String from) {
+        return "SELECT %s, set_config('idle_in_transaction_session_timeout', '3s', true) FROM %s FOR SHARE"
+                .formatted(column, from);
+    }
+
+    @Override
     String selectTables() {
         return "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()";
     }

@@ -23,6 +23,17 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
+    String now() {
+        return "CAST((julianday('now') - 2440587.5) * 86400000 AS INTEGER)";
+    }
+
+    /** A transaction that writes has locked the whole file. */
+    @Override
+    String lockShared(String column, String from) {
+        return "SELECT " + column + " FROM " + from;
+    }
+
+    @Override
     String selectTables() {
         return "SELECT name FROM sqlite_master WHERE type = 'table'";
     }

@@ -82,6 +82,18 @@ final class StoreFile {
         }
     }
 
+    /** A new connection would create a deleted file, before {@link #reopenIfReplaced} has removed its log. */
+    void requireUnchanged() {
+        try {
+            if (!open.isEmpty()
+                    && !Objects.equals(open.get(file), identify(file).get(file))) {
+                throw new StoreException(file + " was deleted or replaced", false);
+            }
+        } catch (IOException e) {
+            throw new StoreException("%s cannot be opened: %s".formatted(file, e), false);
+        }
+    }
+
     private static Map<Path, Object> identify(Path database) throws IOException {
         Map<Path, Object> keys = new HashMap<>();
         for (String suffix : List.of("", "-wal", "-shm")) {

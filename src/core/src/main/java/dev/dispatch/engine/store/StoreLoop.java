@@ -29,6 +29,7 @@ public final class StoreLoop {
 
     private static final long PAUSE_MILLIS = 400;
     private static final long PAUSE_IF_AWAITED_MILLIS = 20;
+    private static final long STANDBY_MILLIS = 50;
     private static final long MIN_BACKOFF_MILLIS = 500;
     private static final long MAX_BACKOFF_MILLIS = 4_000;
     private static final long POLL_MILLIS = 5;
@@ -130,6 +131,7 @@ public final class StoreLoop {
         LockSupport.unpark(thread);
         while (loadedAsOf - start < 0
                 && !isStopping
+                && !table.isDenied()
                 && status.isProgressing(nanoTime.getAsLong())
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
@@ -189,6 +191,9 @@ public final class StoreLoop {
         try {
 
             isSuspect |= isLast; // somebody may have deleted the file just before
+            if (!table.acquire()) {
+                return standBy(isLast);
+            }
             long pause = loadAndSave(isLast);
             boolean hasMore = pause == 0;
             if (isLast && !hasMore && !table.replaysTurns()) {
@@ -201,6 +206,9 @@ public final class StoreLoop {
                 return 0;
             }
             return isLast ? DONE : pause;
+        } catch (StoreException.Superseded e) {
+            log.debug("Loading and saving again in a moment", e);
+            return STANDBY_MILLIS;
         } catch (StoreException e) {
             isOpen = false;
             backoffMillis = Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * backoffMillis));
@@ -210,6 +218,8 @@ public final class StoreLoop {
         } catch (RuntimeException | Error e) {
             backoffMillis = MIN_BACKOFF_MILLIS;
             failures.handleError(e);
+        } finally {
+            table.release();
         }
         isSuspect = true;
         if (!isLast) {
@@ -217,6 +227,21 @@ public final class StoreLoop {
         }
         boolean losesNothing = table.replaysTurns() && status.unsaved() == 0 && !hasLostRows && !isRestoringRows;
         return losesNothing ? DONE : MIN_BACKOFF_MILLIS;
+    }
+
+    /** Only reports what is unsaved, and keeps the tables, by which the instances decide who may act. */
+    private long standBy(boolean isLast) {
+        Set<RosterId> own = rosters.own();
+        if (isCheckDue()) {
+            Map<RosterId, UnsavedChanges> unsaved = rosters.findUnsaved(own, 0);
+            status.report(unsaved, rosters.retain(unsaved.keySet()), nanoTime.getAsLong());
+            check(own, Set.of());
+            isSuspect = true;
+            if (isLast && table.isDenied() && status.unsaved() == 0) {
+                return DONE;
+            }
+        }
+        return STANDBY_MILLIS;
     }
 
     /** Returns the pause until the next step; 0 if there is more to do. */
@@ -269,7 +294,7 @@ public final class StoreLoop {
             log.warn("{} has lost rows; saving all again", table.database().place);
             hasLostRows = true;
         }
-        if (hasLostRows) {
+        if (hasLostRows && !loaded.isEmpty()) {
             rosters.stale.addAll(loaded);
             isRestoringRows = true;
             hasLostRows = false;

@@ -30,6 +30,18 @@ public interface StoreTable {
      */
     Set<RosterId> maintain(Set<RosterId> loaded, long now);
 
+    /** Whether this instance may load and save now. Until {@link #release}, both fail if that ends. */
+    default boolean acquire() {
+        return true;
+    }
+
+    default void release() {}
+
+    /** Whether {@link #acquire} will fail until the instances can reach each other or the database. */
+    default boolean isDenied() {
+        return false;
+    }
+
     /** Whether this instance, which owns these rosters, creates a deleted file again. Only one instance may. */
     boolean createsFile(Set<RosterId> own);
 

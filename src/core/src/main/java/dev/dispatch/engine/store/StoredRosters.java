@@ -277,7 +277,7 @@ final class StoredRosters {
             for (int rows = 0; rest.hasNext() && rows < table.batchSize(); ) {
                 RosterId id = rest.next();
                 Roster roster = rosters(id.kind()).copy(id.key());
-                if (roster != null) {
+                if (roster != null && !roster.isStale()) {
                     UnsavedChanges changes = withUnlisted(roster, stale.contains(id), now);
                     batch.put(id, changes);
                     rows += changes.workers().size();

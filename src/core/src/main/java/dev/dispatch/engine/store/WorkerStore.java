@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -9,7 +10,9 @@ import dev.dispatch.engine.settings.StoreLocation;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -25,6 +28,7 @@ public final class WorkerStore {
     private final StoreStatus status;
     private final StoreLoop loop;
     private @Nullable Outbox outbox;
+    private @Nullable InstanceTable instances;
 
     WorkerStore(WorkerTable table, StoreStatus status, ErrorHandler failures) {
         this.table = table;
@@ -47,27 +51,46 @@ public final class WorkerStore {
                     "A store needs the JDBC classes of Spring; add the dependency org.springframework:spring-jdbc");
         }
         String cluster = properties.cluster().name();
-        Optional<WorkerTable> table;
+        WorkerTable table;
+        WorkerTable beside; // with a connection of its own, so that no save delays a heartbeat
         if (application != null) {
             DataSource bean = ApplicationDatabase.dataSource(application, properties.store());
             ApplicationDatabase.awaitMigrations(application);
-            table = Optional.of(new WorkerTable(new ApplicationDatabase(bean), cluster));
+            table = new WorkerTable(new ApplicationDatabase(bean), cluster);
+            beside = new WorkerTable(new ApplicationDatabase(bean, InstanceTable.TIMEOUT), cluster);
         } else {
-            table = StoreLocation.of(properties)
-                    .map(location -> new WorkerTable(
+            StoreLocation location = StoreLocation.of(properties).orElseThrow();
+            Connections connections = Connections.to(location, properties.store());
+            boolean isFile = location.file() != null; // which the connections of one instance must replace together
+            Dialect dialect = isFile ? Dialect.SQLITE : Dialect.POSTGRESQL;
+            table = new WorkerTable(connections, dialect, location.toString(), cluster);
+            beside = isFile
+                    ? new WorkerTable(connections, dialect, table.place, cluster)
+                    : new WorkerTable(
                             Connections.to(location, properties.store()),
-                            location.file() == null ? Dialect.POSTGRESQL : Dialect.SQLITE,
-                            location.toString(),
-                            cluster));
+                            dialect,
+                            table.place,
+                            cluster,
+                            InstanceTable.TIMEOUT);
         }
         if (!properties.store().initializeSchema()) {
-            table.ifPresent(WorkerTable::leaveSchemaAlone);
+            table.leaveSchemaAlone();
+            beside.leaveSchemaAlone();
         }
-        return table.map(each -> {
-            WorkerStore store = new WorkerStore(each, new StoreStatus(failures.meters()), failures.of("store"));
-            store.outbox = each.application == null ? null : new Outbox(each, each.application);
-            return store.opened();
-        });
+        WorkerStore store = new WorkerStore(table, new StoreStatus(failures.meters()), failures.of("store"));
+        store.outbox = table.application == null ? null : new Outbox(table, table.application);
+        store.instances = new InstanceTable(beside);
+        return Optional.of(store.opened());
+    }
+
+    /** Does not connect until it is used. */
+    public InstanceTable instances() {
+        return Objects.requireNonNull(instances);
+    }
+
+    /** Has a quorum decide whether this instance may load and save; to be called before {@link #start}. */
+    public void obey(Supplier<Mandate> quorum) {
+        table.obey(quorum);
     }
 
     WorkerStore opened() {
@@ -75,7 +98,7 @@ public final class WorkerStore {
             loop.open();
             return this;
         } catch (RuntimeException e) {
-            stop();
+            close();
             throw e;
         }
     }
@@ -128,9 +151,16 @@ public final class WorkerStore {
         loop.awaitLoaded();
     }
 
-    /** Saves the rest, and disconnects. Turns must have ended. */
+    /** Saves the rest. Turns must have ended. */
     public void stop() {
         loop.stop(() -> false); // others may be stopping, too
+    }
+
+    /** Disconnects. */
+    public void close() {
+        if (instances != null) {
+            instances.close();
+        }
         if (table.dataSource instanceof Connections own) {
             own.close();
         }

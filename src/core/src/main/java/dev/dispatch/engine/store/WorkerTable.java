@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
@@ -9,6 +10,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,7 +37,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
 class WorkerTable extends Database implements StoreTable {
     private static final String NAME = "dispatch_workers";
-    private static final List<String> TABLES = List.of(NAME, "dispatch_cluster", "dispatch_outbox");
+    private static final List<String> TABLES =
+            List.of(NAME, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
     private static final long CLEANUP_MILLIS = 600_000;
 
     // The size of a batch, as far as the largest state allows
@@ -49,7 +53,7 @@ class WorkerTable extends Database implements StoreTable {
 
     private static final String COLUMNS = """
             kind, roster, name, state, enlisted_at, turn, next_turn_at, last_turn_at, took_millis, version, paused, failures, \
-            failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, exact_state""";
+            failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, term, exact_state""";
 
     /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
     private static final Upsert UPSERT = new Upsert(
@@ -75,6 +79,11 @@ class WorkerTable extends Database implements StoreTable {
     /** The kinds of this application, until the table has been checked for others. */
     private @Nullable Set<String> expected;
 
+    private Supplier<Mandate> quorum = () -> Mandate.ALWAYS;
+
+    /** As of {@link #acquire}. */
+    private Mandate held = Mandate.ALWAYS;
+
     private boolean initializesSchema = true;
     private boolean wasOpened;
     private long cleanedAt;
@@ -83,7 +92,11 @@ class WorkerTable extends Database implements StoreTable {
     private int largestState;
 
     WorkerTable(DataSource dataSource, Dialect dialect, String place, String cluster) {
-        super(dataSource, dialect, place);
+        this(dataSource, dialect, place, cluster, Duration.ZERO);
+    }
+
+    WorkerTable(DataSource dataSource, Dialect dialect, String place, String cluster, Duration networkTimeout) {
+        super(dataSource, () -> dialect, place, networkTimeout);
         this.cluster = cluster;
         this.application = null;
     }
@@ -114,8 +127,60 @@ class WorkerTable extends Database implements StoreTable {
         if (version < schema().latest()) {
             upgrade(version);
         }
-        checkOwner();
         wasOpened = true;
+    }
+
+    /** Only creates or upgrades the tables. */
+    void createMissing() {
+        int version = query(this::version);
+        if (version < schema().latest()) {
+            upgrade(version);
+        }
+    }
+
+    /** Has a quorum decide whether this instance may load and save. */
+    void obey(Supplier<Mandate> decision) {
+        quorum = decision;
+    }
+
+    @Override
+    public boolean acquire() {
+        held = quorum.get();
+        return held.mayUseStore();
+    }
+
+    @Override
+    public void release() {
+        held = Mandate.ALWAYS;
+    }
+
+    @Override
+    public boolean isDenied() {
+        return quorum.get().isDenied();
+    }
+
+    /** Commits only in the epoch in which the changes were read. So a side that loads afterwards gets all that the other one has saved. */
+    @Override
+    public <T> T write(Function<JdbcTemplate, T> statements) {
+        Mandate mandate = requireHeld();
+        return super.write(jdbc -> {
+            T result = statements.apply(jdbc);
+            // Last: the lock delays the side that takes over
+            String select = dialect().lockShared("epoch", "dispatch_cluster WHERE name = ?");
+            if (mandate.epoch() != 0
+                    && !jdbc.query(select, (row, index) -> row.getLong(1), cluster)
+                            .contains(mandate.epoch())) {
+                throw new StoreException.Superseded();
+            }
+            return result;
+        });
+    }
+
+    private Mandate requireHeld() {
+        if (held.epoch() != 0 && !held.equals(quorum.get())) {
+            throw new StoreException.Superseded();
+        }
+        return held;
     }
 
     /** The first script has all tables, except in the databases that released versions know. */
@@ -154,31 +219,6 @@ class WorkerTable extends Database implements StoreTable {
                 throw new StoreException(refusal.formatted(place, state, reason, scripts), true, cause);
             }
             throw e;
-        }
-    }
-
-    private List<String> owners() {
-        return query(jdbc -> jdbc.queryForList("SELECT name FROM dispatch_cluster", String.class));
-    }
-
-    /** Only warns: a renamed application keeps its workers, and tests with cluster names of their own may share a database. */
-    private void checkOwner() {
-        List<String> owners = owners();
-        if (owners.isEmpty()) {
-            try {
-                write(jdbc -> jdbc.update("INSERT INTO dispatch_cluster VALUES (1, ?)", cluster));
-            } catch (StoreException e) {
-                if (owners().isEmpty()) { // else another instance was faster
-                    throw e;
-                }
-            }
-        } else if (!wasOpened && !owners.contains(cluster)) {
-            log.warn(
-                    "{} belongs to the cluster {}, and dispatch.cluster.name is {}; if both run, each turn runs twice. "
-                            + "Give each cluster its own store, or after a renaming run DELETE FROM dispatch_cluster",
-                    place,
-                    owners.get(0),
-                    cluster);
         }
     }
 
@@ -317,6 +357,7 @@ class WorkerTable extends Database implements StoreTable {
             entry.schedule(),
             entry.plannedAt() == Roster.NEVER ? null : entry.plannedAt(),
             entry.edit(),
+            entry.term(),
             state.equals(exact) ? null : exact
         };
     }
@@ -327,9 +368,11 @@ class WorkerTable extends Database implements StoreTable {
      */
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
+        long term = requireHeld().term();
         Map<RosterId, Set<String>> outbox = query(Outbox::names);
         NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>();
         rosters.forEach(id -> rest.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
+        rest.values().forEach(roster -> roster.enter(term));
         String after = BEFORE_NAMES;
         while (!rest.isEmpty()) {
             int size = batchSize();
@@ -427,7 +470,8 @@ class WorkerTable extends Database implements StoreTable {
                         null,
                         row.getLong("schedule"),
                         time(row, "planned_at", Roster.NEVER),
-                        row.getInt("edit")),
+                        row.getInt("edit"),
+                        row.getLong("term")),
                 row.getLong("enlisted_at"),
                 row.getInt("turn"),
                 time(row, "next_turn_at", Roster.NEVER),

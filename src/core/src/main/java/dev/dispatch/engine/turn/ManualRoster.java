@@ -73,7 +73,8 @@ public final class ManualRoster<S> implements RosterAccess {
                 request,
                 nextToken,
                 WorkerRoster.Results.of(results),
-                new long[0]));
+                new long[0],
+                0));
         nextToken += answer.due().size() + 1;
         return answer;
     }

@@ -24,6 +24,11 @@ record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSuppli
     }
 
     @Override
+    public long term() {
+        return client.instances().mandate().term();
+    }
+
+    @Override
     public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row) {
         return workers.replacement(worker, row);
     }

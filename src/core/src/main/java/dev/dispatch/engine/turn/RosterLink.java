@@ -159,10 +159,11 @@ final class RosterLink {
         isUnsettled |= running.values().removeIf(RunningTurn::cancel);
     }
 
-    WorkerRoster.Exchange begin(Placement here, UUID process, WorkerRoster.Request request, long firstToken) {
+    WorkerRoster.Exchange begin(
+            Placement here, UUID process, WorkerRoster.Request request, long firstToken, long term) {
         long[] tokens = running.keySet().stream().mapToLong(Long::longValue).toArray();
         exchange = new WorkerRoster.Exchange(
-                here, process, isOwn ? request : null, firstToken, WorkerRoster.Results.of(results), tokens);
+                here, process, isOwn ? request : null, firstToken, WorkerRoster.Results.of(results), tokens, term);
         results.clear();
         deliverAt = Roster.NEVER;
         isUnsettled = false;

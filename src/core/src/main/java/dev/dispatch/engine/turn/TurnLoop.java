@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
@@ -67,6 +68,7 @@ final class TurnLoop<S> {
     private final Queue<Runnable> messages = new ConcurrentLinkedQueue<>();
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
+    private Mandate mandate = Mandate.PENDING;
     private boolean wasSuspended;
     private boolean takesTurns;
     private boolean isEnding;
@@ -214,8 +216,11 @@ final class TurnLoop<S> {
         long pause = pools.adjust(now) ? PoolLimit.ADJUST_MILLIS : SWEEP_MILLIS;
         pause = threads.grow(now) ? STEP_MILLIS : pause;
         noticeSuspension();
-        if (!client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
+        noticeMandate();
+        if (!mandate.isGranted() || !client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
             check(now);
+            haveTurnsEnded |=
+                    isEnding && mandate.isDenied() && running().findAny().isEmpty();
             return Math.min(pause, RETRY_MILLIS);
         }
         if (noticeProcesses() || Math.abs(now - sweptAt) >= SWEEP_MILLIS) {
@@ -254,6 +259,19 @@ final class TurnLoop<S> {
             rosters.values().forEach(RosterLink::repeat);
         }
         wasSuspended = suspends;
+    }
+
+    /** Another side repeats the turns of an instance that may not act. Each roster must learn a new term. */
+    private void noticeMandate() {
+        Mandate present = instances.mandate();
+        if (present.isDenied() && !mandate.isDenied()) {
+            cancelWaiting();
+            running().forEach(turn -> turn.interrupt("Interrupted, as its instance was cut off from the others"));
+        }
+        if (present.term() != mandate.term()) {
+            rosters.values().forEach(RosterLink::repeat);
+        }
+        mandate = present;
     }
 
     /**
@@ -312,7 +330,7 @@ final class TurnLoop<S> {
     /** What may keep due turns from beginning; null if nothing is known, or if that is intended. */
     private @Nullable String obstacle() {
         String prefix = "dispatch.workers." + kind.name();
-        if (!takesTurns || isEnding) {
+        if (!takesTurns || isEnding || mandate.isDenied()) {
             return null;
         }
         if (!instances.areEnough()) {
@@ -382,7 +400,8 @@ final class TurnLoop<S> {
                         limit,
                         takesSuspect,
                         kind.settings().awaitStore()),
-                nextToken);
+                nextToken,
+                mandate.term());
         nextToken += limit + 1;
         CompletionStage<WorkerRoster.Answer> answering = client.rosters().exchange(roster.key, exchange);
         answering.whenCompleteAsync(
@@ -390,7 +409,9 @@ final class TurnLoop<S> {
                     if (!roster.awaits(exchange)) {
                         return; // it was repeated
                     }
-                    if (failure == null) {
+                    if (!instances.mandate().holdsIn(exchange.term())) {
+                        roster.repeat(); // its backup may have been lost, and go on without these turns
+                    } else if (failure == null) {
                         List<RunningTurn<S>> turns = answer.due().stream()
                                 .filter(worker -> !isEnding)
                                 .map(worker -> new RunningTurn<>(kind, roster.key, worker, clock))

@@ -23,14 +23,31 @@ CREATE TABLE IF NOT EXISTS dispatch_workers (
     schedule BIGINT DEFAULT 0 NOT NULL, -- a fingerprint, or 0 if it is unknown
     planned_at BIGINT, -- the time that this schedule gave
     edit INTEGER DEFAULT 0 NOT NULL, -- part of the id of a turn
+    term BIGINT DEFAULT 0 NOT NULL, -- of the cluster at the last change
     exact_state VARCHAR_CASESENSITIVE, -- the original, if state has substitutes for characters or numbers
     PRIMARY KEY (kind, roster, name)
 );
 
--- The cluster that first used these tables. Another one is warned
+-- Which instances of a cluster decide who acts. Epoch and voters change only together, by compare-and-set
 CREATE TABLE IF NOT EXISTS dispatch_cluster (
-    id INTEGER NOT NULL PRIMARY KEY CHECK (id = 1),
-    name VARCHAR_CASESENSITIVE NOT NULL
+    name VARCHAR_CASESENSITIVE NOT NULL PRIMARY KEY,
+    epoch BIGINT NOT NULL,
+    voters VARCHAR_CASESENSITIVE NOT NULL, -- processes, separated by blanks
+    secret VARCHAR_CASESENSITIVE -- of the TLS between instances. If it is null, the next start makes one
+);
+
+-- The running instances. Times are those of the database
+CREATE TABLE IF NOT EXISTS dispatch_instances (
+    process VARCHAR_CASESENSITIVE NOT NULL PRIMARY KEY,
+    cluster_name VARCHAR_CASESENSITIVE NOT NULL,
+    kinds VARCHAR_CASESENSITIVE NOT NULL, -- one in each line
+    host VARCHAR_CASESENSITIVE NOT NULL,
+    pid_namespace VARCHAR_CASESENSITIVE,
+    pid BIGINT NOT NULL,
+    address VARCHAR_CASESENSITIVE, -- null until it listens
+    port INTEGER NOT NULL,
+    started_at BIGINT NOT NULL,
+    seen_at BIGINT NOT NULL
 );
 
 -- Changes that transactions of the application have committed. A row is deleted when dispatch_workers has its effect

@@ -23,14 +23,31 @@ CREATE TABLE IF NOT EXISTS dispatch_workers (
     schedule BIGINT DEFAULT 0 NOT NULL, -- a fingerprint, or 0 if it is unknown
     planned_at BIGINT, -- the time that this schedule gave
     edit INTEGER DEFAULT 0 NOT NULL, -- part of the id of a turn
+    term BIGINT DEFAULT 0 NOT NULL, -- of the cluster at the last change
     exact_state LONGTEXT, -- the original, if state has substitutes for characters or numbers
     PRIMARY KEY (kind, roster, name)
 ) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;
 
--- The cluster that first used these tables. Another one is warned
+-- Which instances of a cluster decide who acts. Epoch and voters change only together, by compare-and-set
 CREATE TABLE IF NOT EXISTS dispatch_cluster (
-    id INTEGER NOT NULL PRIMARY KEY CHECK (id = 1),
-    name LONGTEXT NOT NULL
+    name VARCHAR(512) NOT NULL PRIMARY KEY,
+    epoch BIGINT NOT NULL,
+    voters LONGTEXT NOT NULL, -- processes, separated by blanks
+    secret LONGTEXT -- of the TLS between instances. If it is null, the next start makes one
+) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;
+
+-- The running instances. Times are those of the database
+CREATE TABLE IF NOT EXISTS dispatch_instances (
+    process VARCHAR(512) NOT NULL PRIMARY KEY,
+    cluster_name LONGTEXT NOT NULL,
+    kinds LONGTEXT NOT NULL, -- one in each line
+    host LONGTEXT NOT NULL,
+    pid_namespace LONGTEXT,
+    pid BIGINT NOT NULL,
+    address LONGTEXT, -- null until it listens
+    port INTEGER NOT NULL,
+    started_at BIGINT NOT NULL,
+    seen_at BIGINT NOT NULL
 ) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;
 
 -- Changes that transactions of the application have committed. A row is deleted when dispatch_workers has its effect

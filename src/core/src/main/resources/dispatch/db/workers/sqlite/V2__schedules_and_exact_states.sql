@@ -6,13 +6,31 @@ ALTER TABLE dispatch_workers ADD COLUMN schedule INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE dispatch_workers ADD COLUMN planned_at INTEGER;
 -- Part of the id of a turn; changes when a caller changes the state
 ALTER TABLE dispatch_workers ADD COLUMN edit INTEGER NOT NULL DEFAULT 0;
+-- The term of the cluster at the last change, which decides a merge
+ALTER TABLE dispatch_workers ADD COLUMN term INTEGER NOT NULL DEFAULT 0;
 -- The original, if state lacks characters or numbers that PostgreSQL's jsonb refuses
 ALTER TABLE dispatch_workers ADD COLUMN exact_state TEXT;
 
--- The cluster that first used these tables. Another one is warned
+-- Which instances of a cluster decide who acts. Epoch and voters change only together, by compare-and-set
 CREATE TABLE IF NOT EXISTS dispatch_cluster (
-    id INTEGER NOT NULL PRIMARY KEY CHECK (id = 1),
-    name TEXT NOT NULL
+    name TEXT NOT NULL PRIMARY KEY,
+    epoch INTEGER NOT NULL,
+    voters TEXT NOT NULL, -- processes, separated by blanks
+    secret TEXT -- of the TLS between instances. If it is null, the next start makes one
+) STRICT;
+
+-- The running instances. Times are those of the database
+CREATE TABLE IF NOT EXISTS dispatch_instances (
+    process TEXT NOT NULL PRIMARY KEY,
+    cluster_name TEXT NOT NULL,
+    kinds TEXT NOT NULL, -- one in each line
+    host TEXT NOT NULL,
+    pid_namespace TEXT,
+    pid INTEGER NOT NULL,
+    address TEXT, -- null until it listens
+    port INTEGER NOT NULL,
+    started_at INTEGER NOT NULL,
+    seen_at INTEGER NOT NULL
 ) STRICT;
 
 -- Changes that transactions of the application have committed. A row is deleted when dispatch_workers has its effect

@@ -58,7 +58,8 @@ class WorkerRosterTests {
                 limit > 0 ? new WorkerRoster.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore) : null,
                 nextToken,
                 Results.of(results),
-                running));
+                running,
+                0));
         nextToken += limit + 1;
         return answer;
     }

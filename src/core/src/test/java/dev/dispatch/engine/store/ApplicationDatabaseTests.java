@@ -149,6 +149,7 @@ class ApplicationDatabaseTests {
                 "SELECT, INSERT, UPDATE, DELETE",
                 "dispatch_workers",
                 "dispatch_cluster",
+                "dispatch_instances",
                 "dispatch_outbox");
         WorkerTable careful = table(pool);
         careful.leaveSchemaAlone();
@@ -167,6 +168,7 @@ class ApplicationDatabaseTests {
                                         "SELECT",
                                         "dispatch_workers",
                                         "dispatch_cluster",
+                                        "dispatch_instances",
                                         "dispatch_outbox")),
                                 "Eve")))
                 .contains("the user must be allowed");

@@ -312,7 +312,7 @@ class ApplicationPoolTests {
                 .toList()
                 .forEach(CompletableFuture::join);
 
-        assertThat(names(url, "dispatch_cluster")).containsExactly("shop");
+        assertThat(names(url, "dispatch_cluster")).isEmpty();
         if (database == TestDatabase.POSTGRESQL || database == TestDatabase.SQLITE) {
             assertThat(new JdbcTemplate(connect(url))
                             .queryForList("SELECT version FROM dispatch_history", String.class))

@@ -106,8 +106,8 @@ class DriverTests {
         assertThat(System.getProperties()).isEqualTo(before).doesNotContainKey("org.sqlite.tmpdir");
         assertThat(TimeZone.getDefault().getID()).isEqualTo(zone);
         assertThat(new JdbcTemplate(new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD))
-                        .queryForList("SELECT name FROM dispatch_cluster"))
-                .hasSize(1);
+                        .queryForList("SELECT name FROM dispatch_workers"))
+                .isEmpty();
     }
 
     @ParameterizedTest

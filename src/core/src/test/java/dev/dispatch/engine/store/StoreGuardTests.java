@@ -230,20 +230,4 @@ class StoreGuardTests {
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageStartingWith(line));
     }
-
-    @Test
-    void anotherClusterIsWarnedAndGetsTheWorkers(CapturedOutput output) {
-        start("--dispatch.cluster.name=shop").enlist("Ada", ASLEEP);
-        stop();
-        assertThat(output).doesNotContain("belongs to");
-
-        assertThat(start("--dispatch.cluster.name=renamed").enlist("Ada", ASLEEP))
-                .isFalse();
-        stop();
-        sql().execute("DELETE FROM dispatch_cluster");
-        start("--dispatch.cluster.name=renamed");
-
-        assertThat(output)
-                .containsOnlyOnce(file + " belongs to the cluster shop, and dispatch.cluster.name is renamed");
-    }
 }

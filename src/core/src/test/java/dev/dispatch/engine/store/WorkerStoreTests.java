@@ -141,7 +141,8 @@ class WorkerStoreTests {
                     request,
                     1,
                     WorkerRoster.Results.of(List.of()),
-                    new long[0]));
+                    new long[0],
+                    0));
             return roster;
         });
     }

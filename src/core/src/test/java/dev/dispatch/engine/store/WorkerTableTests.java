@@ -100,6 +100,7 @@ class WorkerTableTests {
                 null,
                 0,
                 Roster.NEVER,
+                0,
                 0);
         long next = failure == null ? Roster.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
@@ -277,7 +278,19 @@ class WorkerTableTests {
     void newDeadlineIsSavedUnderTheSameVersion() {
         save(worker("Ada", 7, "7", null, 0));
         WorkerEntry task = new WorkerEntry(
-                new byte[] {'7'}, 7, WorkerEntry.NO_TURN, 35, 0, false, 0, null, null, Long.MIN_VALUE, NOW + 9, -3);
+                new byte[] {'7'},
+                7,
+                WorkerEntry.NO_TURN,
+                35,
+                0,
+                false,
+                0,
+                null,
+                null,
+                Long.MIN_VALUE,
+                NOW + 9,
+                -3,
+                7_000_001);
         WorkerSnapshot rescheduled = new WorkerSnapshot("Ada", task, NOW, 3, NOW + 5, 0, null);
 
         save(rescheduled);

@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
@@ -93,11 +94,18 @@ final class SimulatedInstance {
         Instances centers = Stubs.of(
                 Instances.class,
                 Map.of(
-                        "self", none -> self,
-                        "process", none -> process,
-                        "processes", none -> side.processes,
-                        "isOutnumbered", none -> side.isOutnumbered,
-                        "areEnough", none -> true));
+                        "self",
+                        none -> self,
+                        "process",
+                        none -> process,
+                        "processes",
+                        none -> side.processes,
+                        "isOutnumbered",
+                        none -> side.isOutnumbered,
+                        "mandate",
+                        none -> Mandate.ALWAYS,
+                        "areEnough",
+                        none -> true));
         Rosters rosters = Stubs.of(
                 Rosters.class,
                 Map.of(

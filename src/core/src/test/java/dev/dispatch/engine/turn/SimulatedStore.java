@@ -248,6 +248,7 @@ final class SimulatedStore implements AutoCloseable {
                 null,
                 task.schedule(),
                 task.plannedAt(),
-                task.edit());
+                task.edit(),
+                task.term());
     }
 }

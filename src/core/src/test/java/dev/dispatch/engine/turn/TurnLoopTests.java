@@ -17,6 +17,7 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.RosterClient;
@@ -62,12 +63,14 @@ class TurnLoopTests {
     private Worker<String> worker = (state, turn) -> state;
     private final KindMetrics metrics = mock();
     private Executor threads = task -> new FutureTask<>(task, null).run();
+    private Mandate mandate = Mandate.ALWAYS;
     private List<PoolGate> gates = List.of();
     private @Nullable RateLimit<RunningTurn<?>> rate;
 
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
         when(client.isWritable()).thenReturn(true);
+        when(client.instances().mandate()).then(call -> mandate);
         when(client.instances().process()).thenReturn(PROCESS);
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
         when(client.rosters().own()).thenReturn(Set.of(7));

@@ -350,7 +350,8 @@ public final class WorkerSimulation {
                 exchange.request(),
                 exchange.firstToken(),
                 Results.of(results),
-                exchange.running());
+                exchange.running(),
+                exchange.term());
     }
 
     private static Roster withoutMarks(Roster roster) {

@@ -37,6 +37,8 @@ public final class ProtocolTypes {
                         new WorkerCommand.HandOut(exchange.specimen()),
                         in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command"))),
                         (out, handOut) -> out.writeCompact("command", handOut.command())),
+                recordType("dispatch.in-term", WorkerCommand.InTerm.class),
+                recordType("dispatch.retire", WorkerCommand.Retire.class),
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
                 recordType("dispatch.receipt", Receipt.class),

@@ -8,7 +8,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of a roster, executed by its owner and replayed by its backups. If the roster does not exist yet, it does nothing, and
+ * A change of a roster, executed by its owner and replayed by its backups. If the roster is not loaded, it does nothing, and
  * answers null. Several partition threads may share one instance, and it may arrive before the application context is ready, so it has no
  * mutable state and looks up no beans.
  */
@@ -19,7 +19,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
     default @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
         Roster roster = entry.getValue();
         // changed in place: the map holds the object itself, so setting it again is not needed
-        return roster == null ? null : run(roster);
+        return roster == null || roster.isStale() ? null : run(roster);
     }
 
     /** Terminates the selected workers of a roster, and answers how many there were. */
@@ -30,15 +30,16 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         }
     }
 
-    /** Creates a roster from the store, unless it exists; answers whether it did. */
+    /** Creates a roster from the store, or refreshes a stale one; answers whether it did. */
     record LoadRoster(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {
-            boolean missing = entry.getValue() == null;
-            if (missing) {
-                entry.setValue(loaded);
+            Roster present = entry.getValue();
+            if (present != null && !present.isStale()) {
+                return false;
             }
-            return missing;
+            entry.setValue(present == null ? loaded : present.refreshed(loaded));
+            return true;
         }
     }
 
@@ -51,7 +52,11 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {
             Roster present = entry.getValue();
-            entry.setValue(Roster.merge(present == null ? other : present, other));
+            Roster merged = Roster.merge(present == null ? other : present, other);
+            if (present == null) {
+                merged.retire(Long.MAX_VALUE); // this side has yet to load it, and the store may be ahead
+            }
+            entry.setValue(merged);
             return true;
         }
     }

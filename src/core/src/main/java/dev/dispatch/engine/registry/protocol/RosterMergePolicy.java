@@ -12,6 +12,9 @@ public class RosterMergePolicy implements SplitBrainMergePolicy<Object, MergingV
     @Override
     public Object merge(MergingValue<Object> merging, @Nullable MergingValue<Object> existing) {
         Object other = merging.getDeserializedValue();
+        if (existing == null && other instanceof Roster roster) {
+            roster.retire(Long.MAX_VALUE); // as in MergeRoster
+        }
         return existing == null ? other : combine(existing.getDeserializedValue(), other);
     }
 

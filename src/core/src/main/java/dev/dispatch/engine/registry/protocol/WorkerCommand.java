@@ -21,6 +21,29 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         return run((WorkerRoster) roster);
     }
 
+    /** Executes a command in a term; see {@link WorkerRoster#enter}. */
+    record InTerm<R>(long term, RosterCommand<R> command) implements WorkerCommand<R> {
+        /** The command alone if the cluster has no terms. */
+        public static <R> RosterCommand<R> of(long term, RosterCommand<R> command) {
+            return term == 0 ? command : new InTerm<>(term, command);
+        }
+
+        @Override
+        public R run(WorkerRoster roster) {
+            roster.enter(term);
+            return command.run(roster);
+        }
+    }
+
+    /** See {@link Roster#retire}. */
+    record Retire(long term) implements WorkerCommand<Boolean> {
+        @Override
+        public Boolean run(WorkerRoster roster) {
+            roster.retire(term);
+            return roster.isStale();
+        }
+    }
+
     /** Enlists workers, and answers how many had a free name. */
     record EnlistWorkers(UUID command, WorkerRoster.Results workers, long now) implements WorkerCommand<Integer> {
         @Override
@@ -132,7 +155,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
             Roster roster = entry.getValue();
-            if (roster == null || command.exchange().request() == null) {
+            if (roster == null || roster.isStale() || command.exchange().request() == null) {
                 return command.process(entry);
             }
             WorkerRoster.Answer given = ((WorkerRoster) roster).exchange(command.exchange());

@@ -1,0 +1,72 @@
+package dev.dispatch.engine.quorum;
+
+import dev.dispatch.engine.store.InstanceTable.Identity;
+import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+
+/** Tells from the rows of instances which of them are known to be dead. Not thread-safe. */
+final class DeathWatch {
+    /** A heartbeat that this instance has watched standing still for so long has ended. */
+    static final Duration SILENCE = Duration.ofSeconds(15);
+
+    /** Two hosts can have the same name or private address. So no evidence counts against an instance with a later heartbeat. */
+    private static final long RECENT_MILLIS = 2_000;
+
+    private record Silence(long seenAt, long since) {}
+
+    private final LongPredicate isRunning;
+    private Map<UUID, Silence> silences = Map.of();
+
+    /** {@code isRunning} says whether this host has a process with an id. */
+    DeathWatch(LongPredicate isRunning) {
+        this.isRunning = isRunning;
+    }
+
+    /** Begins anew: while the database was away, no instance could write a heartbeat. */
+    void reset() {
+        silences = Map.of();
+    }
+
+    /** The dead among all rows, which were read at this {@code nanoTime}. */
+    Set<UUID> findDead(List<InstanceRow> rows, InstanceRow self, long now) {
+        Map<UUID, Silence> next = new HashMap<>();
+        Set<UUID> dead = new HashSet<>();
+        for (InstanceRow row : rows) {
+            Silence before = silences.get(row.process());
+            Silence silence =
+                    before != null && before.seenAt() == row.seenAt() ? before : new Silence(row.seenAt(), now);
+            next.put(row.process(), silence);
+            boolean isQuiet = self.seenAt() - row.seenAt() >= RECENT_MILLIS;
+            if (now - silence.since() >= SILENCE.toNanos()
+                    || (isQuiet
+                            && (hasEndedHere(row.identity(), self.identity())
+                                    || rows.stream().anyMatch(other -> replaces(other, row))))) {
+                dead.add(row.process());
+            }
+        }
+        silences = next;
+        return dead;
+    }
+
+    private boolean hasEndedHere(Identity other, Identity self) {
+        return Host.isSame(other, self) && !isRunning.test(other.pid());
+    }
+
+    /** Whether a later instance listens where another one did. */
+    private static boolean replaces(InstanceRow later, InstanceRow row) {
+        InetSocketAddress address = row.address();
+        return address != null
+                && address.equals(later.address())
+                && later.startedAt() > row.startedAt()
+                && (!address.getAddress().isLoopbackAddress()
+                        || later.identity().host().equals(row.identity().host()));
+    }
+}

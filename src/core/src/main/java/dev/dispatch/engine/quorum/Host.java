@@ -1,0 +1,59 @@
+package dev.dispatch.engine.quorum;
+
+import dev.dispatch.engine.store.InstanceTable.Identity;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The machine or container of this process. */
+final class Host {
+    private static final Logger log = LoggerFactory.getLogger(Host.class);
+
+    private Host() {}
+
+    /** A new identity for an instance in this process. */
+    static Identity identify(String cluster, Set<String> kinds) {
+        return new Identity(
+                UUID.randomUUID(),
+                cluster,
+                kinds,
+                name(),
+                pidNamespace(),
+                ProcessHandle.current().pid());
+    }
+
+    /** Whether two instances see the same processes. */
+    static boolean isSame(Identity a, Identity b) {
+        return a.host().equals(b.host()) && a.pidNamespace().equals(b.pidNamespace());
+    }
+
+    static boolean isRunning(long pid) {
+        return ProcessHandle.of(pid).isPresent();
+    }
+
+    /** Linux tells the name without a lookup, which can take seconds. */
+    private static String name() {
+        Path linux = Path.of("/proc/sys/kernel/hostname");
+        try {
+            return Files.isReadable(linux)
+                    ? Files.readAllLines(linux).get(0)
+                    : InetAddress.getLocalHost().getHostName();
+        } catch (IOException e) {
+            log.debug("The name of this host is unknown", e);
+            return "unknown-" + UUID.randomUUID();
+        }
+    }
+
+    private static String pidNamespace() {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
+        } catch (IOException | UnsupportedOperationException e) {
+            return ""; // not Linux
+        }
+    }
+}

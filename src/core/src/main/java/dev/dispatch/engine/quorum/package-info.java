@@ -1,0 +1,5 @@
+/** One cluster a database: the instances that share a store decide there which of them act. */
+@NullMarked
+package dev.dispatch.engine.quorum;
+
+import org.jspecify.annotations.NullMarked;

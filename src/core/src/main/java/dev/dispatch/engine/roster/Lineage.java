@@ -1,0 +1,41 @@
+package dev.dispatch.engine.roster;
+
+import java.util.Arrays;
+import java.util.stream.LongStream;
+
+/**
+ * The terms in which a copy of a roster was used. A cluster with a store begins a higher term whenever it loses an instance, and only one side
+ * of a split gets it. Without a store, there are no terms.
+ *
+ * @param terms the latest ones, in ascending order
+ * @param isStale whether the store may have later changes. The roster then counts as not loaded
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Lineage(long[] terms, boolean isStale) {
+    static final Lineage NONE = new Lineage(new long[0], false);
+
+    /** A copy from an earlier term is merged worker by worker, which is never wrong. */
+    private static final int KEPT_TERMS = 32;
+
+    /** The latest term; 0 if there is none. */
+    long term() {
+        return terms.length == 0 ? 0 : terms[terms.length - 1];
+    }
+
+    /** Whether this copy has gone on from the other one. It then has all changes that were acknowledged there. */
+    boolean continues(Lineage other) {
+        return term() > other.term() && Arrays.binarySearch(terms, other.term()) >= 0;
+    }
+
+    Lineage entered(long term) {
+        return term <= term() ? this : plus(new Lineage(new long[] {term}, false), isStale);
+    }
+
+    Lineage plus(Lineage other, boolean stale) {
+        long[] all = LongStream.concat(LongStream.of(terms), LongStream.of(other.terms))
+                .sorted()
+                .distinct()
+                .toArray();
+        return new Lineage(Arrays.copyOfRange(all, Math.max(0, all.length - KEPT_TERMS), all.length), stale);
+    }
+}

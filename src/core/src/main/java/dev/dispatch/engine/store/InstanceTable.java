@@ -1,0 +1,230 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.cluster.member.MemberAddresses;
+import java.net.InetSocketAddress;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * The rows of the instances, and each cluster's list of voters. Each statement commits by itself, so an instance that is cut off holds no lock.
+ * Every method can throw a {@link StoreException}. Not thread-safe.
+ */
+public class InstanceTable {
+    /** Well below the silence after which an instance counts as dead. */
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Pattern SERVERS = Pattern.compile("//(?:[^/?;]*@)?([^/?;]+)");
+
+    /** The processes whose majority decides who acts. */
+    public record Voters(long epoch, Set<UUID> processes) {
+        public static final Voters NONE = new Voters(0, Set.of());
+    }
+
+    /**
+     * The row of a cluster.
+     *
+     * @param secret in hexadecimal digits; null if somebody has asked for a new one
+     */
+    public record ClusterRow(Voters voters, @Nullable String secret) {
+        @Override
+        public String toString() {
+            return voters.toString();
+        }
+    }
+
+    /**
+     * Who an instance is.
+     *
+     * @param pidNamespace within which {@code pid} is valid on the host, such as a container; empty if the system has none
+     */
+    public record Identity(
+            UUID process, String cluster, Set<String> kinds, String host, String pidNamespace, long pid) {}
+
+    /**
+     * The row of an instance. Times are epoch milliseconds of the database.
+     *
+     * @param address null until it listens
+     * @param seenAt rises with each heartbeat
+     */
+    public record InstanceRow(Identity identity, @Nullable InetSocketAddress address, long startedAt, long seenAt) {
+        public UUID process() {
+            return identity.process();
+        }
+
+        @Override
+        public String toString() {
+            return address == null
+                    ? identity.host()
+                    : "%s (%s:%d)".formatted(identity.host(), address.getHostString(), address.getPort());
+        }
+    }
+
+    private final WorkerTable database;
+    private boolean hasTables;
+
+    InstanceTable(WorkerTable database) {
+        this.database = database;
+        database.isImpatient = true;
+    }
+
+    /** The time of the database, as an expression. */
+    String now() {
+        return database.dialect().now();
+    }
+
+    /** Writes a heartbeat, and the row if it is missing. */
+    public void beat(Identity self, @Nullable InetSocketAddress listening) {
+        String address = listening == null
+                ? null
+                : listening.getAddress().getHostAddress().replaceFirst("%.*", "");
+        int port = listening == null ? 0 : listening.getPort();
+        var unused = query(jdbc -> {
+            String update =
+                    "UPDATE dispatch_instances SET address = ?, port = ?, seen_at = CASE WHEN %1$s > seen_at THEN %1$s ELSE seen_at + 1 END WHERE process = ?";
+            if (jdbc.update(
+                            update.formatted(now()),
+                            address,
+                            port,
+                            self.process().toString())
+                    > 0) {
+                return true;
+            }
+            jdbc.update(
+                    ("INSERT INTO dispatch_instances (process, cluster_name, kinds, host, pid_namespace, pid, address, port, started_at, seen_at) "
+                                    + "VALUES (?, ?, ?, ?, ?, ?, ?, ?, %1$s, %1$s)")
+                            .formatted(now()),
+                    self.process().toString(),
+                    self.cluster(),
+                    "\n" + String.join("\n", self.kinds()),
+                    self.host(),
+                    self.pidNamespace(),
+                    self.pid(),
+                    address,
+                    port);
+            return false;
+        });
+    }
+
+    /** The instances of all clusters. */
+    public List<InstanceRow> instances() {
+        return query(jdbc ->
+                jdbc.query("SELECT * FROM dispatch_instances ORDER BY started_at, process", (row, index) -> {
+                    Identity identity = new Identity(
+                            UUID.fromString(row.getString("process")),
+                            row.getString("cluster_name"),
+                            row.getString("kinds")
+                                    .lines()
+                                    .filter(kind -> !kind.isEmpty())
+                                    .collect(Collectors.toSet()),
+                            row.getString("host"),
+                            Objects.requireNonNullElse(row.getString("pid_namespace"), ""),
+                            row.getLong("pid"));
+                    String address = row.getString("address");
+                    return new InstanceRow(
+                            identity,
+                            address == null ? null : new InetSocketAddress(address, row.getInt("port")),
+                            row.getLong("started_at"),
+                            row.getLong("seen_at"));
+                }));
+    }
+
+    /** Deletes the row of an instance, unless it has a heartbeat after this time. */
+    public void delete(UUID process, long seenAt) {
+        var unused = query(jdbc -> jdbc.update(
+                "DELETE FROM dispatch_instances WHERE process = ? AND seen_at <= ?", process.toString(), seenAt));
+    }
+
+    /** All clusters by name. */
+    public Map<String, ClusterRow> clusters() {
+        Map<String, ClusterRow> clusters = new HashMap<>();
+        var unused =
+                query(jdbc -> jdbc.query("SELECT name, epoch, voters, secret FROM dispatch_cluster", (row, index) -> {
+                    Set<UUID> processes = Stream.of(row.getString("voters").split(" "))
+                            .filter(id -> !id.isEmpty())
+                            .map(UUID::fromString)
+                            .collect(Collectors.toUnmodifiableSet());
+                    ClusterRow cluster =
+                            new ClusterRow(new Voters(row.getLong("epoch"), processes), row.getString("secret"));
+                    clusters.put(row.getString("name"), cluster);
+                    return cluster;
+                }));
+        return clusters;
+    }
+
+    /** Gives a cluster a row and a secret, unless it has them. */
+    public void register(String cluster, String secret) {
+        if (!clusters().containsKey(cluster)) {
+            try {
+                var unused = query(jdbc ->
+                        jdbc.update("INSERT INTO dispatch_cluster (name, epoch, voters) VALUES (?, 0, ' ')", cluster));
+            } catch (StoreException e) {
+                if (!clusters().containsKey(cluster)) { // else another instance was faster
+                    throw e;
+                }
+            }
+        }
+        var unused = query(jdbc -> jdbc.update(
+                "UPDATE dispatch_cluster SET secret = ? WHERE name = ? AND secret IS NULL", secret, cluster));
+    }
+
+    /** Replaces the voters of a cluster if they still have this epoch. */
+    public void compareAndSet(String cluster, long epoch, Voters next) {
+        String processes =
+                next.processes().stream().map(UUID::toString).sorted().collect(Collectors.joining(" "));
+        var unused = query(jdbc -> jdbc.update(
+                "UPDATE dispatch_cluster SET epoch = ?, voters = ? WHERE name = ? AND epoch = ?",
+                next.epoch(),
+                processes,
+                cluster,
+                epoch));
+    }
+
+    private <T> T query(Function<JdbcTemplate, T> statements) {
+        if (!hasTables) {
+            database.createMissing();
+        }
+        hasTables = false; // after a failure: somebody may have replaced the database
+        T result = database.query(statements);
+        hasTables = true;
+        return result;
+    }
+
+    /** The file, URL or database, for messages. */
+    public String place() {
+        return database.place;
+    }
+
+    /** The servers in the URL of the database. */
+    public List<String> hosts() {
+        return hosts(database.query(jdbc -> String.valueOf(
+                jdbc.execute((Connection open) -> open.getMetaData().getURL()))));
+    }
+
+    static List<String> hosts(String url) {
+        Matcher servers = SERVERS.matcher(url);
+        return !servers.find()
+                ? List.of()
+                : Stream.of(servers.group(1).split(","))
+                        .map(server -> MemberAddresses.host(server.replaceAll("address=.*host=|\\).*", "")))
+                        .toList();
+    }
+
+    public void close() {
+        if (database.dataSource instanceof Connections own) {
+            own.close();
+        }
+    }
+}

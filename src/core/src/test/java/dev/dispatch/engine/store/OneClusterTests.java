@@ -1,0 +1,210 @@
+package dev.dispatch.engine.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.store.InstanceTable.Voters;
+import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.worker.Workers;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Instances that share a store, or a cluster, but not both. */
+@Tag("cluster")
+@ExtendWith(OutputCaptureExtension.class)
+class OneClusterTests {
+    private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
+
+    private final List<ConfigurableApplicationContext> contexts = new CopyOnWriteArrayList<>();
+    private final Path folder;
+
+    OneClusterTests(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stop() {
+        contexts.forEach(ConfigurableApplicationContext::close);
+    }
+
+    private ConfigurableApplicationContext start(String url, String... settings) {
+        return ItemApplication.on(TestDatabase.connect(url))
+                .web(WebApplicationType.NONE)
+                .initializers((ConfigurableApplicationContext context) -> contexts.add(context))
+                .properties("dispatch.cluster.name=shop", "logging.level.dev.dispatch.engine.quorum=info")
+                .run(settings);
+    }
+
+    private CompletableFuture<ConfigurableApplicationContext> startBeside(String url, String... settings) {
+        return CompletableFuture.supplyAsync(() -> start(url, settings), new SimpleAsyncTaskExecutor());
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Workers<Item> workers(ConfigurableApplicationContext instance) {
+        return instance.getBean(Workers.class);
+    }
+
+    /** The settings of an instance that listens at the first port, and looks for others at all. */
+    private static String[] at(int... ports) {
+        return new String[] {
+            "--dispatch.cluster.port=" + ports[0],
+            "--dispatch.cluster.members="
+                    + IntStream.of(ports).mapToObj(port -> "127.0.0.1:" + port).collect(Collectors.joining(","))
+        };
+    }
+
+    private static String voters(String url) {
+        return String.valueOf(new JdbcTemplate(TestDatabase.connect(url))
+                .queryForObject("SELECT max(voters) FROM dispatch_cluster", String.class));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void instanceThatMissesTheOtherIsNotReadyUntilThatStops(TestDatabase database, CapturedOutput output) {
+        String url = database.create(folder);
+        ConfigurableApplicationContext first = start(url);
+        workers(first).enlist("Ada", ASLEEP);
+
+        CompletableFuture<ConfigurableApplicationContext> second = startBeside(url);
+        await().until(() -> output.getAll().contains("Set dispatch.cluster.discovery=database at all instances"));
+        workers(first).update("Ada", item -> new Item("asleep", 0, 7, 0));
+        assertThat(second).isNotDone();
+        first.close();
+
+        assertThat(workers(second.join()).find("Ada").orElseThrow().state().count())
+                .isEqualTo(7);
+        assertThat(output).containsOnlyOnce("This instance takes no turns and no changes");
+    }
+
+    @Test
+    void clusterOfAnotherNameWaitsUntilTheFirstHasStopped(CapturedOutput output) {
+        String url = TestDatabase.SQLITE.create(folder);
+        ConfigurableApplicationContext first = start(url);
+        workers(first).enlist("Ada", ASLEEP);
+
+        CompletableFuture<ConfigurableApplicationContext> renamed = startBeside(url, "--dispatch.cluster.name=renamed");
+        await().until(() -> output.getAll()
+                .matches("(?s).*the cluster shop at .* keeps the same kinds of workers in this store.*"));
+        assertThat(renamed).isNotDone();
+        first.close();
+
+        assertThat(workers(renamed.join()).enlist("Ada", ASLEEP)).isFalse();
+    }
+
+    @Test
+    void instanceWithAnotherStoreOrACopyIsRefused() {
+        String url = TestDatabase.SQLITE.create(folder);
+        int port = FreePorts.first();
+        start(url, at(port));
+        Path copy = folder.resolve("copy.db");
+        JdbcTemplate sql = new JdbcTemplate(TestDatabase.connect(url));
+        sql.execute("VACUUM INTO '" + copy + "'");
+        Callable<Long> heartbeat = () -> sql.queryForObject("SELECT seen_at FROM dispatch_instances", Long.class);
+        long copiedAt = await().until(heartbeat, Objects::nonNull);
+        await().until(heartbeat, seenAt -> seenAt > copiedAt + 1_500);
+
+        for (String other : List.of(TestDatabase.SQLITE.create(folder), "jdbc:sqlite:" + copy)) {
+            assertThatThrownBy(() -> start(other, at(FreePorts.first(), port)))
+                    .satisfies(failure -> assertThat(NestedExceptionUtils.getMostSpecificCause(failure))
+                            .isInstanceOf(StartRefusedException.class)
+                            .hasMessageContaining("has another store than this one"));
+        }
+    }
+
+    @Test
+    void joinAddsAVoterAndStopRemovesItWithItsRow() {
+        String url = TestDatabase.POSTGRESQL.create(folder);
+        int port = FreePorts.first();
+        ConfigurableApplicationContext first = start(url, at(port));
+        ConfigurableApplicationContext second = start(url, at(FreePorts.first(), port));
+        await().until(() -> voters(url).split(" ").length == 2);
+        String both = voters(url);
+
+        // As if a replica that was behind had taken over
+        JdbcTemplate sql = new JdbcTemplate(TestDatabase.connect(url));
+        sql.execute("DELETE FROM dispatch_cluster; DELETE FROM dispatch_instances");
+        await().until(() -> voters(url).equals(both));
+        first.close();
+
+        await().until(() -> voters(url).split(" ").length == 1);
+        assertThat(sql.queryForList("SELECT process FROM dispatch_instances", String.class))
+                .containsExactly(voters(url));
+        assertThat(workers(second).enlist("Ada", ASLEEP)).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void saveOfAnEarlierEpochChangesNothing(TestDatabase database) {
+        WorkerTable table =
+                new WorkerTable(new ApplicationDatabase(TestDatabase.connect(database.create(folder))), "shop");
+        InstanceTable instances = new InstanceTable(table);
+        instances.register("shop", "00");
+        instances.compareAndSet("shop", 0, new Voters(1, Set.of(UUID.randomUUID())));
+        table.obey(() -> new Mandate(Mandate.State.GRANTED, 5, 1, ""));
+        table.acquire();
+        RosterId roster = new RosterId("items", 0);
+        Consumer<String> save = name -> table.save(Map.of(
+                roster,
+                List.of(new WorkerSnapshot(
+                        name,
+                        new WorkerEntry(new byte[] {'1'}, WorkerEntry.Deadline.planned(1, 1), 1),
+                        1,
+                        0,
+                        1,
+                        0,
+                        null))));
+
+        save.accept("Ada");
+        instances.compareAndSet("shop", 1, new Voters(2, Set.of(UUID.randomUUID())));
+        instances.compareAndSet("shop", 1, new Voters(1, Set.of())); // loses
+
+        assertThatThrownBy(() -> save.accept("Bob")).isInstanceOf(StoreException.Superseded.class);
+        assertThat(table.find(roster, "Ada")).isPresent();
+        assertThat(table.find(roster, "Bob")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "jdbc:postgresql://db:5432/shop?ssl=true | db",
+                "jdbc:postgresql://a,[::1]:5433/shop | a [::1]",
+                "jdbc:mysql://user:secret@10.0.0.7/shop | 10.0.0.7",
+                "jdbc:mariadb://address=(host=db)(port=3307)(type=primary)/shop | db",
+                "jdbc:sqlite:data/shop.db | ''"
+            })
+    void serversAreReadFromTheUrl(String url, String hosts) {
+        assertThat(String.join(" ", InstanceTable.hosts(url))).isEqualTo(hosts);
+    }
+}
