@@ -2,6 +2,8 @@
 dispatch:
   city: ${CITY_NAME:}
   port: ${PORT:}
+  # As released: a center with TLS cannot join centers without it
+  cluster.tls: false
   store:
     type: ${dispatch.store:}
     # Without any setting of CenterProperties.Store, Spring would try to make one of the value of DISPATCH_STORE

@@ -22,6 +22,8 @@ class ComposeTests {
                 "DISPATCH_BIND_ADDRESS",
                 "DISPATCH_STORE_TYPE",
                 "DISPATCH_STORE_FILE"));
+        // needs files in the container
+        settings.remove("DISPATCH_CLUSTER_SSL_BUNDLE");
         // only for applications
         settings.removeAll(List.of("DISPATCH_STORE_DATA_SOURCE", "DISPATCH_STORE_INITIALIZE_SCHEMA"));
 
@@ -35,6 +37,12 @@ class ComposeTests {
                 .startsWith("${DISPATCH_PASSWORD:?");
         assertThat(compose.text("services.center.environment.DISPATCH_STORE_PASSWORD"))
                 .startsWith("${DISPATCH_STORE_PASSWORD:?");
+    }
+
+    @Test
+    void centersUseTlsByDefault() {
+        assertThat(compose.text("services.center.environment.DISPATCH_CLUSTER_TLS"))
+                .isEqualTo("${DISPATCH_CLUSTER_TLS:-true}");
     }
 
     @Test

@@ -40,7 +40,7 @@ class StartFailureReporterTests {
                     dispatch.hero.win-probability=1.5        | DISPATCH_HERO_WIN_PROBABILITY=1.5: must be less than or equal to 1
                     dispatch.hero.rest-probability=often     | DISPATCH_HERO_REST_PROBABILITY=often: must be a number
                     dispatch.patrol.beat=abc                 | DISPATCH_PATROL_BEAT=abc: must be a duration such as 100ms or 4s
-                    dispatch.cluster.discovery=pigeon        | DISPATCH_CLUSTER_DISCOVERY=pigeon: must be one of tcp, multicast, kubernetes
+                    dispatch.cluster.discovery=pigeon        | DISPATCH_CLUSTER_DISCOVERY=pigeon: must be one of tcp, multicast, kubernetes, database
                     dispatch.cluster.name=                   | DISPATCH_CLUSTER_NAME=: must not be blank
                     dispatch.cluster.members=                | DISPATCH_CLUSTER_MEMBERS=[]: must not be empty
                     dispatch.cluster.failure-detection=2s    | DISPATCH_CLUSTER_FAILURE_DETECTION=PT2S: must be longer than or equal to 3 seconds

@@ -53,6 +53,9 @@ public class AloneCheck {
 
     /** What to do about being alone; null if these settings are those of a single instance or machine. */
     static @Nullable String advice(Cluster cluster, InetAddress bind) {
+        if (cluster.discovery() == Discovery.DATABASE) {
+            return null; // the database knows whether there are others
+        }
         if (cluster.members().equals(DEFAULT_MEMBERS)) {
             return bind.isLoopbackAddress()
                     ? null

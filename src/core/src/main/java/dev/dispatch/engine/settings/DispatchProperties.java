@@ -3,6 +3,7 @@ package dev.dispatch.engine.settings;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
@@ -11,13 +12,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The settings of the engine.
  *
  * @param city the name of this instance; by default the first city that no live instance has
- * @param bindAddress the address on which this instance listens; must be a loopback address unless a password is set
+ * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that leads to the database
  * @param password must be the same for all instances of a cluster; empty is unset
  */
 @ConfigurationProperties("dispatch")
 public record DispatchProperties(
         @Nullable String city,
-        @DefaultValue("127.0.0.1") String bindAddress,
+        String bindAddress,
         @Nullable String password,
         @DefaultValue Cluster cluster,
         @DefaultValue Store store) {
@@ -29,6 +30,8 @@ public record DispatchProperties(
      */
     public DispatchProperties {
         city = city == null || city.isBlank() ? null : city.strip();
+        boolean choosesAddress = cluster.discovery() == Discovery.DATABASE && store.type() != StoreType.SQLITE;
+        bindAddress = Objects.requireNonNullElse(bindAddress, choosesAddress ? "0.0.0.0" : "127.0.0.1");
         bindAddress = bindAddress.equals("localhost") ? "127.0.0.1" : bindAddress;
         password = unlessEmpty(password);
         Limits limits = new Limits();
@@ -70,11 +73,12 @@ public record DispatchProperties(
         return "the settings of Dispatch";
     }
 
-    /** How instances find each other: a list of addresses, multicast on the local network, or a headless service's DNS name. */
+    /** How instances find each other: a list of addresses, multicast on the local network, a headless service's DNS name, or their rows in the store. */
     public enum Discovery {
         TCP,
         MULTICAST,
-        KUBERNETES
+        KUBERNETES,
+        DATABASE
     }
 
     /**
@@ -87,6 +91,8 @@ public record DispatchProperties(
      * @param backups how many backups each worker has, which is how many instances can be lost at once
      * @param minimumCenters with fewer instances, no turns are taken and commands are refused
      * @param failureDetection how long an instance may be silent until the others take over its workers, in whole seconds
+     * @param tls whether instances encrypt their traffic and authenticate each other; by default beyond loopback, or with an SSL bundle
+     * @param sslBundle the name of an SSL bundle for that; by default the key comes from the store, or else from the password
      */
     public record Cluster(
             @DefaultValue("dispatch") String name,
@@ -95,11 +101,14 @@ public record DispatchProperties(
             @DefaultValue("5701") int port,
             @DefaultValue("1") int backups,
             @DefaultValue("1") int minimumCenters,
-            @DefaultValue("5s") Duration failureDetection) {
+            @DefaultValue("5s") Duration failureDetection,
+            @Nullable Boolean tls,
+            @Nullable String sslBundle) {
 
         /** Hazelcast counts in seconds. */
         public Cluster {
             failureDetection = failureDetection.truncatedTo(ChronoUnit.SECONDS);
+            sslBundle = unlessEmpty(sslBundle);
         }
     }
 

@@ -26,7 +26,7 @@ public final class ListenAddress {
     }
 
     /**
-     * Checks the configured address before the instance joins the cluster.
+     * Checks the configured address for a port without TLS, which needs a password beyond loopback.
      *
      * @throws StartRefusedException if the address is not allowed
      */
@@ -37,7 +37,12 @@ public final class ListenAddress {
                     properties,
                     Terms.of("must be a loopback address such as 127.0.0.1, unless dispatch.password is set"));
         }
-        if (tryPort(bind, 0).isEmpty()) {
+        requireLocal(properties);
+    }
+
+    /** Refuses the start unless this machine has the configured address. */
+    public static void requireLocal(DispatchProperties properties) {
+        if (tryPort(bindAddress(properties), 0).isEmpty()) {
             throw refused(properties, NOT_HERE);
         }
     }

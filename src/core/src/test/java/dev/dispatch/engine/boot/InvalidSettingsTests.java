@@ -18,7 +18,7 @@ class InvalidSettingsTests {
     @CsvSource(delimiter = '|', textBlock = """
             dispatch.cluster.backups=7                      | must be less than or equal to 6
             dispatch.cluster.port=high                      | must be a whole number
-            dispatch.cluster.discovery=pigeon               | must be one of tcp, multicast, kubernetes
+            dispatch.cluster.discovery=pigeon               | must be one of tcp, multicast, kubernetes, database
             dispatch.store.type=Oracle                      | must be one of application, sqlite, none
             dispatch.workers.devices.limit=0                | must be positive
             dispatch.workers.devices.limit=many             | must be a whole number

@@ -13,6 +13,7 @@ import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -33,16 +34,24 @@ class HazelcastConfiguration {
     private static final Logger log = LoggerFactory.getLogger(HazelcastConfiguration.class);
 
     @Bean
-    Config hazelcastConfig(DispatchProperties properties, ObjectProvider<MemberConfigCustomizer> customizers) {
-        Config config = MemberConfig.of(properties);
+    Config hazelcastConfig(
+            DispatchProperties properties,
+            ObjectProvider<Directory> directory,
+            ObjectProvider<MemberConfigCustomizer> customizers) {
+        Config config = MemberConfig.of(properties, directory.getIfAvailable());
         customizers.orderedStream().forEach(customizer -> customizer.customize(config));
         return config;
     }
 
     /** Joins as a lite member, which holds no data: the cluster is not disturbed if the start is refused. */
     @Bean(destroyMethod = "shutdown")
-    HazelcastInstance hazelcastInstance(Config config, DispatchProperties properties, LoggingSystem logging) {
-        ListenAddress.requireUsable(properties);
+    HazelcastInstance hazelcastInstance(
+            Config config,
+            DispatchProperties properties,
+            ObjectProvider<MemberTls> tls,
+            ObjectProvider<Directory> directory,
+            LoggingSystem logging) {
+        ListenAddress.requireLocal(properties);
         config.setLiteMember(true);
         config.addListenerConfig(new ListenerConfig((LifecycleListener) event -> {
             if (event.getState() == LifecycleState.SHUTTING_DOWN) {
@@ -50,7 +59,11 @@ class HazelcastConfiguration {
                 logging.setLogLevel("com.hazelcast.internal.server.tcp", LogLevel.OFF);
             }
         }));
-        HazelcastInstance hazelcast = join(config, PATIENCE);
+        HazelcastInstance hazelcast =
+                join(config, () -> new MemberContext(tls.getIfAvailable(), directory.getIfAvailable()), PATIENCE);
+        if (properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE) {
+            PortCheck.require(hazelcast);
+        }
         try {
             // Spring does not close a context whose start or shutdown is waiting, for example for another member
             SpringApplication.getShutdownHandlers().add(hazelcast::shutdown);
@@ -67,14 +80,18 @@ class HazelcastConfiguration {
      *
      * @throws StartRefusedException if the cluster still admits none after {@code patience}
      */
-    static HazelcastInstance join(Config config, Duration patience) {
+    static HazelcastInstance join(Config config, Supplier<MemberContext> contexts, Duration patience) {
         long start = System.nanoTime();
         while (true) {
             ProcessShutdown.requireNone();
-            MemberContext context = new MemberContext();
+            MemberContext context = contexts.get();
             try {
                 return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(), context);
             } catch (IllegalStateException e) {
+                StartRefusedException refusal = context.tlsRefusal();
+                if (refusal != null) {
+                    throw refusal;
+                }
                 if (context.isIncompatible()) {
                     throw new StartRefusedException(Terms.of(
                                     "Cluster %s runs a version of Dispatch that this one cannot join; stop all its instances first (on Kubernetes, use Recreate once), or set another dispatch.cluster.name")

@@ -134,7 +134,7 @@ public class MemberAddresses extends TcpIpConfig {
         return InetAddress.getAllByName(host);
     }
 
-    private static String text(InetAddress address, int port) {
+    static String text(InetAddress address, int port) {
         String host = address.getHostAddress();
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }

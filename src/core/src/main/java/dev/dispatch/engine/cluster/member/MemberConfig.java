@@ -7,6 +7,7 @@ import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Cluster;
+import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StoreLocation;
 import java.io.IOException;
@@ -20,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds the Hazelcast configuration of a member. Most values were found by experiment. */
 public final class MemberConfig {
@@ -44,11 +47,11 @@ public final class MemberConfig {
     private static final int PARTITIONS = 53;
 
     /** An address that belongs to nobody (RFC 5737), so its route is the default route. */
-    private static final String ELSEWHERE = "192.0.2.1";
+    static final String ELSEWHERE = "192.0.2.1";
 
     private MemberConfig() {}
 
-    static Config of(DispatchProperties properties) {
+    static Config of(DispatchProperties properties, @Nullable Directory directory) {
         SteadyClock.install();
         Cluster cluster = properties.cluster();
         Config config = new Config();
@@ -106,7 +109,10 @@ public final class MemberConfig {
         config.getCRDTReplicationConfig()
                 .setReplicationPeriodMillis((int) Duration.ofHours(1).toMillis());
         config.getSerializationConfig().setJavaSerializationFilterConfig(exceptionsOnly());
-        network(config, properties);
+        network(config, properties, directory);
+        if (directory != null) {
+            CompactType.register(config, List.of(PortCheck.TYPE));
+        }
         return config;
     }
 
@@ -132,7 +138,7 @@ public final class MemberConfig {
      * process that accepts but does not answer, such as a frozen member, keeps an I/O thread busy for good: the other connections of that
      * thread are not served, and live members are lost with the frozen one.
      */
-    private static void network(Config config, DispatchProperties properties) {
+    private static void network(Config config, DispatchProperties properties, @Nullable Directory directory) {
         Cluster cluster = properties.cluster();
         AdvancedNetworkConfig network = config.getAdvancedNetworkConfig();
         ServerSocketEndpointConfig endpoint = new ServerSocketEndpointConfig();
@@ -140,20 +146,32 @@ public final class MemberConfig {
         network.setEnabled(true).setMemberEndpointConfig(endpoint);
         JoinConfig join = network.getJoin();
         join.getAutoDetectionConfig().setEnabled(false);
+        Supplier<Optional<InetAddress>> choice = () -> addressTowards(join);
         switch (cluster.discovery()) {
             case TCP, KUBERNETES -> {
                 MemberAddresses addresses = new MemberAddresses(properties);
                 addresses.awaitNames(MemberAddresses.PATIENCE);
-                join.setTcpIpConfig(addresses
-                        .setEnabled(true)
-                        // How long members that start together look for an older one before one of them starts the
-                        // cluster; the default is 5 s
-                        .setConnectionTimeoutSeconds(1));
+                join.setTcpIpConfig(addresses.setEnabled(true));
+            }
+            case DATABASE -> {
+                if (directory == null) {
+                    throw new InvalidSettingsException(
+                            "dispatch.cluster.discovery",
+                            "database",
+                            "needs the store of an application; set dispatch.store.type=application there, or else choose tcp");
+                }
+                DatabaseAddresses addresses = new DatabaseAddresses(directory);
+                join.setTcpIpConfig(addresses.setEnabled(true));
+                choice = () -> Optional.of(
+                        addresses.ownAddress(DatabaseAddresses.isInContainer(), MemberConfig::addressTowards));
             }
             case MULTICAST -> join.getMulticastConfig().setEnabled(true).setLoopbackModeEnabled(true);
         }
+        // How long members that start together look for an older one before one of them starts the cluster; the default
+        // is 5 s
+        join.getTcpIpConfig().setConnectionTimeoutSeconds(1);
         InetAddress bind = ListenAddress.bindAddress(properties);
-        Optional<InetAddress> address = bind.isAnyLocalAddress() ? addressTowards(join) : Optional.of(bind);
+        Optional<InetAddress> address = bind.isAnyLocalAddress() ? choice.get() : Optional.of(bind);
         // Interfaces would not match 127.0.1.1. Hazelcast finds the zone of an IPv6 address itself
         address.ifPresent(own -> config.setProperty(
                 "hazelcast.local.localAddress", own.getHostAddress().replaceFirst("%.*", "")));

@@ -1,20 +1,45 @@
 package dev.dispatch.engine.cluster.member;
 
+import com.hazelcast.cluster.Address;
+import com.hazelcast.config.JoinConfig;
+import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.DefaultNodeContext;
+import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.Node;
+import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.Joiner;
+import com.hazelcast.internal.cluster.impl.MulticastJoiner;
+import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.server.Server;
+import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
 import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
+import dev.dispatch.engine.settings.StartRefusedException;
+import java.util.function.Function;
 import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
 
-/** Adds {@link ReachabilityJoiner}, {@link LostConnectionListener} and {@link RepeatedSuspicion} to a Hazelcast member. */
+/** Adds {@link TlsChannel}, {@link ReachabilityJoiner}, {@link LostConnectionListener} and {@link RepeatedSuspicion} to a Hazelcast member. */
 final class MemberContext extends DefaultNodeContext {
+    private final @Nullable MemberTls tls;
+    private final @Nullable Directory directory;
+    private volatile boolean started;
     private volatile boolean refused;
     private volatile boolean incompatible;
+    private volatile @Nullable StartRefusedException tlsRefusal;
+
+    MemberContext(@Nullable MemberTls tls, @Nullable Directory directory) {
+        this.tls = tls;
+        this.directory = directory;
+    }
+
+    /** Not null if the start has failed because multicast has found a master with other settings for TLS. */
+    @Nullable
+    StartRefusedException tlsRefusal() {
+        return tlsRefusal;
+    }
 
     /** Whether the start has failed because the cluster admits no members. */
     boolean isRefused() {
@@ -27,13 +52,61 @@ final class MemberContext extends DefaultNodeContext {
     }
 
     @Override
+    public NodeExtension createNodeExtension(Node member) {
+        return new DefaultNodeExtension(member) {
+            @Override
+            public Function<EndpointQualifier, ChannelInitializer> createChannelInitializerFn(ServerContext server) {
+                ChannelInitializer plain =
+                        super.createChannelInitializerFn(server).apply(EndpointQualifier.MEMBER);
+                ChannelInitializer initializer = tls == null ? plain : TlsChannel.around(plain, tls, node);
+                return endpoint -> initializer;
+            }
+
+            /** The member listens by now. Not called when it joins again after a split. */
+            @Override
+            public void beforeJoin() {
+                super.beforeJoin();
+                if (directory != null) {
+                    directory.publish(node.getLocalMember().getSocketAddress());
+                }
+                if (node.getJoiner() instanceof ReachabilityJoiner joiner) {
+                    node.getServer().addConnectionListener(joiner);
+                    joiner.searchAtStart();
+                }
+            }
+
+            @Override
+            public void afterStart() {
+                super.afterStart();
+                started = true;
+            }
+        };
+    }
+
+    @Override
     public @Nullable Joiner createJoiner(Node node) {
-        boolean byAddress = node.getConfig()
-                .getAdvancedNetworkConfig()
-                .getJoin()
-                .getTcpIpConfig()
-                .isEnabled();
-        return byAddress ? new ReachabilityJoiner(node) : super.createJoiner(node);
+        JoinConfig join = node.getConfig().getAdvancedNetworkConfig().getJoin();
+        Greeting greeting = new Greeting(node, tls);
+        if (join.getTcpIpConfig().isEnabled()) {
+            return new ReachabilityJoiner(node, greeting);
+        }
+        return join.getMulticastConfig().isEnabled() ? multicastJoiner(node, greeting) : null;
+    }
+
+    private Joiner multicastJoiner(Node member, Greeting greeting) {
+        return new MulticastJoiner(member) {
+            /** Called after each request to join, which Hazelcast would repeat for five minutes. */
+            @Override
+            public boolean isBlacklisted(Address master) {
+                if (!started && shouldRetry()) {
+                    tlsRefusal = greeting.refusal(master, greeting.ask(master));
+                    if (tlsRefusal != null) {
+                        node.shutdown(true);
+                    }
+                }
+                return super.isBlacklisted(master);
+            }
+        };
     }
 
     @Override

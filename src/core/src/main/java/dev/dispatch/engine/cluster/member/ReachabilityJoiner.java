@@ -1,7 +1,6 @@
 package dev.dispatch.engine.cluster.member;
 
 import static com.hazelcast.internal.cluster.impl.SplitBrainJoinMessage.SplitBrainMergeCheckResult.LOCAL_NODE_SHOULD_MERGE;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.instance.impl.Node;
@@ -9,22 +8,27 @@ import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.cluster.impl.SplitBrainJoinMessage;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
-import com.hazelcast.internal.nio.Protocols;
+import com.hazelcast.internal.nio.ConnectionListener;
+import com.hazelcast.internal.server.ServerConnection;
+import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -38,31 +42,77 @@ import java.util.function.Predicate;
  * <p>It merges only when it reaches all members of the other half. Otherwise the migrations to and from the members that are out of reach
  * would block each other, and the whole cluster with them.
  */
-final class ReachabilityJoiner extends TcpIpJoiner {
+final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener<ServerConnection> {
     private static final int CONNECT_MILLIS = 1_000;
 
-    /** Longer: a member that misses the cluster starts one of its own, and Linux sends a lost SYN again after a second. */
-    private static final int FIRST_CONNECT_MILLIS = 3_000;
-
-    /** Generous, for members that are just starting on a busy host: a member that is skipped is found only by a later merge. */
-    private static final int ANSWER_MILLIS = 5_000;
-
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final Executor PROBES = task -> new Thread(task, "probe").start();
 
+    private final Greeting greeting;
     private Set<Address> lastUnreachable = Set.of();
 
-    ReachabilityJoiner(Node node) {
+    /** The members that have answered or called during the start. */
+    private final Set<Address> found = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean starts = true;
+
+    ReachabilityJoiner(Node node, Greeting greeting) {
         super(node);
+        this.greeting = greeting;
+    }
+
+    /**
+     * Searches for members before the first join.
+     *
+     * @throws StartRefusedException if a member of this cluster has other settings for TLS
+     */
+    void searchAtStart() {
+        Map<Address, Greeting.Answer> answers = probe(getPossibleAddresses(), greeting::ask);
+        answers.forEach((address, answer) -> {
+            StartRefusedException refusal = greeting.refusal(address, answer);
+            if (refusal != null) {
+                throw refusal;
+            }
+            if (answer == Greeting.Answer.MEMBER) {
+                found.add(address);
+            } else if (answer == Greeting.Answer.SILENCE) {
+                logger.warning(Terms.of(
+                                "%s:%d is in use but does not answer; joining without it. It may be a frozen instance or another program")
+                        .formatted(address.getHost(), address.getPort()));
+            }
+        });
+    }
+
+    /** Lets a member that has started later take part in the election. Two members could win it if they asked different voters. */
+    @Override
+    public void connectionAdded(ServerConnection connection) {
+        Address caller = connection.getRemoteAddress();
+        if (starts && caller != null && !found.contains(caller)) {
+            PROBES.execute(() -> {
+                if (greeting.isMember(caller)) {
+                    found.add(caller);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void connectionRemoved(ServerConnection connection) {}
+
+    @Override
+    public void doJoin() {
+        super.doJoin();
+        starts = false;
     }
 
     @Override
     protected Collection<Address> getPossibleAddressesForInitialJoin() {
-        return matching(super.getPossibleAddressesForInitialJoin(), this::isMember);
+        return starts ? found : matching(super.getPossibleAddressesForInitialJoin(), greeting::isMember);
     }
 
     @Override
     public Collection<Address> getFilteredPossibleAddresses() {
-        return matching(super.getFilteredPossibleAddresses(), this::isMember);
+        return matching(super.getFilteredPossibleAddresses(), greeting::isMember);
     }
 
     /** Called every {@link MemberConfig#MERGE_DELAY}. */
@@ -109,58 +159,28 @@ final class ReachabilityJoiner extends TcpIpJoiner {
                         oldest)
                 .setTryCount(1)
                 .invoke();
-        SplitBrainJoinMessage answer = answering.get(ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+        SplitBrainJoinMessage answer = answering.get(Greeting.ANSWER_MILLIS, TimeUnit.MILLISECONDS);
         return answer == null ? List.of(oldest) : answer.getMemberAddresses();
     }
 
+    private static Set<Address> matching(Collection<Address> addresses, Predicate<Address> condition) {
+        Map<Address, Boolean> results = probe(addresses, condition::test);
+        results.values().removeIf(matches -> !matches);
+        return results.keySet();
+    }
+
     /** Probes in parallel, as each probe may take seconds. */
-    private static Set<Address> matching(Collection<Address> addresses, Predicate<Address> probe) {
-        Set<Address> matching = ConcurrentHashMap.newKeySet();
+    private static <T> Map<Address, T> probe(Collection<Address> addresses, Function<Address, T> probe) {
+        Map<Address, T> results = new ConcurrentHashMap<>();
         CompletableFuture<Void> probes = CompletableFuture.allOf(addresses.stream()
-                .map(address -> CompletableFuture.runAsync(
-                        () -> {
-                            if (probe.test(address)) {
-                                matching.add(address);
-                            }
-                        },
-                        task -> new Thread(task, "probe").start()))
+                .map(address -> CompletableFuture.runAsync(() -> results.put(address, probe.apply(address)), PROBES))
                 .toArray(CompletableFuture[]::new));
         // Not join(): Spring interrupts a start that waits without a time limit when the process is told to stop, and
         // Hazelcast would log a failure
         while (!probes.isDone() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(POLL_NANOS);
         }
-        return matching;
-    }
-
-    /** Whether a member answers at this address. */
-    boolean isMember(Address address) {
-        boolean joined = node.getClusterService().isJoined();
-        try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(address.getInetAddress(), address.getPort()),
-                    joined ? CONNECT_MILLIS : FIRST_CONNECT_MILLIS);
-            boolean answers = answersGreeting(socket);
-            if (!answers && !joined) {
-                logger.warning(Terms.of(
-                                "%s:%d is in use but does not answer; joining without it. It may be a frozen instance or another program")
-                        .formatted(address.getHost(), address.getPort()));
-            }
-            return answers;
-        } catch (IOException unreachable) {
-            return false;
-        }
-    }
-
-    private static boolean answersGreeting(Socket socket) {
-        byte[] greeting = Protocols.CLUSTER.getBytes(US_ASCII);
-        try {
-            socket.setSoTimeout(ANSWER_MILLIS);
-            socket.getOutputStream().write(greeting);
-            return Arrays.equals(greeting, socket.getInputStream().readNBytes(greeting.length));
-        } catch (IOException silent) {
-            return false;
-        }
+        return new HashMap<>(results);
     }
 
     /** Whether a connection is accepted within {@code millis}. */

@@ -1,18 +1,22 @@
 package dev.dispatch.engine.cluster.member;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceFactory;
+import com.hazelcast.instance.EndpointQualifier;
 import dev.dispatch.engine.settings.DispatchProperties;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -30,7 +34,7 @@ final class LoopbackMembers implements AfterEachCallback {
 
     /** The configuration of a center with these settings. */
     Config config(Map<String, String> settings) {
-        return MemberConfig.of(properties(settings));
+        return MemberConfig.of(properties(settings), null);
     }
 
     DispatchProperties properties(Map<String, String> settings) {
@@ -42,12 +46,25 @@ final class LoopbackMembers implements AfterEachCallback {
         return new Binder(new MapConfigurationPropertySource(all)).bindOrCreate("dispatch", DispatchProperties.class);
     }
 
+    /** Makes other members connect to {@code address} instead of the port of this member. */
+    static Config advertising(Config config, String address) {
+        ((ServerSocketEndpointConfig) Objects.requireNonNull(
+                        config.getAdvancedNetworkConfig().getEndpointConfigs().get(EndpointQualifier.MEMBER)))
+                .setPublicAddress(address);
+        return config;
+    }
+
     HazelcastInstance start() {
         return start(config(Map.of()));
     }
 
     HazelcastInstance start(Config config) {
-        HazelcastInstance member = HazelcastInstanceFactory.newHazelcastInstance(config, null, new MemberContext());
+        return start(config, null, null);
+    }
+
+    HazelcastInstance start(Config config, @Nullable MemberTls tls, @Nullable Directory directory) {
+        HazelcastInstance member =
+                HazelcastConfiguration.join(config, () -> new MemberContext(tls, directory), Duration.ZERO);
         started.add(member);
         return member;
     }

@@ -115,11 +115,12 @@ class MemberLossTests {
         oldest.getCluster().changeClusterState(ClusterState.FROZEN);
         Config config = members.config(Map.of());
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() -> HazelcastConfiguration.join(config, Duration.ofMillis(1)))
+                .isThrownBy(() ->
+                        HazelcastConfiguration.join(config, () -> new MemberContext(null, null), Duration.ofMillis(1)))
                 .withMessageContaining("admits no instances");
 
-        CompletableFuture<HazelcastInstance> joining =
-                CompletableFuture.supplyAsync(() -> HazelcastConfiguration.join(config, Duration.ofSeconds(60)));
+        CompletableFuture<HazelcastInstance> joining = CompletableFuture.supplyAsync(
+                () -> HazelcastConfiguration.join(config, () -> new MemberContext(null, null), Duration.ofSeconds(60)));
         oldest.getCluster().changeClusterState(ClusterState.ACTIVE);
 
         HazelcastInstance joined = joining.get(60, TimeUnit.SECONDS);
@@ -133,7 +134,8 @@ class MemberLossTests {
         Config mismatch = members.config(Map.of()).setProperty("hazelcast.partition.count", "7");
 
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() -> HazelcastConfiguration.join(mismatch, Duration.ofHours(1)))
+                .isThrownBy(() ->
+                        HazelcastConfiguration.join(mismatch, () -> new MemberContext(null, null), Duration.ofHours(1)))
                 .withMessageContaining("cannot join");
     }
 

@@ -67,7 +67,7 @@ class ReachabilityJoinerTests {
             Thread start = new Thread(members::start);
             start.start();
             await().until(() -> Stream.of(start.getStackTrace())
-                    .anyMatch(call -> call.getMethodName().equals("matching")));
+                    .anyMatch(call -> call.getMethodName().equals("probe")));
 
             await().during(Duration.ofMillis(200)).until(() -> start.getState() != Thread.State.WAITING);
 
@@ -85,7 +85,8 @@ class ReachabilityJoinerTests {
             // closed connections stay in the queue
             await().until(() -> !ReachabilityJoiner.isReachable(address, 200));
 
-            assertThat(joiner(member).isMember(address)).isFalse();
+            assertThat(new Greeting(Accessors.getNode(member), null).isMember(address))
+                    .isFalse();
         }
     }
 

@@ -1,0 +1,74 @@
+package dev.dispatch.engine.cluster;
+
+import dev.dispatch.engine.cluster.member.Directory;
+import dev.dispatch.engine.cluster.member.MemberTls;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.InvalidSettingsException;
+import dev.dispatch.engine.settings.ListenAddress;
+import dev.dispatch.engine.settings.Terms;
+import java.util.HexFormat;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Decides whether members use TLS, and with which key. */
+@Configuration(proxyBeanMethods = false)
+class TlsConfiguration {
+    private static final Logger log = LoggerFactory.getLogger(TlsConfiguration.class);
+
+    /** Null without TLS. */
+    @Bean
+    @Nullable
+    MemberTls memberTls(
+            DispatchProperties properties,
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<Directory> directories,
+            PasswordKey password) {
+        boolean beyondLoopback = !ListenAddress.bindAddress(properties).isLoopbackAddress();
+        String bundle = properties.cluster().sslBundle();
+        if (!Objects.requireNonNullElse(properties.cluster().tls(), beyondLoopback || bundle != null)) {
+            if (beyondLoopback) {
+                allowPlainText(properties);
+            }
+            return null;
+        }
+        if (bundle != null) {
+            return MemberTls.ofBundle(bundles.getIfAvailable(DefaultSslBundleRegistry::new), bundle);
+        }
+        // By the settings alone: an outage of the database must not change which secret counts
+        Directory directory = directories.getIfAvailable();
+        if (directory != null) {
+            return MemberTls.ofSecret(
+                    directory.secret(), "database, and the same secret in its table dispatch_cluster");
+        }
+        if (properties.password() == null) {
+            ListenAddress.requireUsable(properties);
+            throw new InvalidSettingsException(
+                    "dispatch.cluster.tls",
+                    true,
+                    Terms.of("needs a key; set dispatch.password or dispatch.cluster.ssl-bundle"));
+        }
+        return MemberTls.ofSecret(HexFormat.of().parseHex(password.derive("tls")), "dispatch.password");
+    }
+
+    private static void allowPlainText(DispatchProperties properties) {
+        if (properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE
+                && properties.password() == null) {
+            throw new InvalidSettingsException(
+                    "dispatch.cluster.tls",
+                    false,
+                    "must be true with the discovery database, unless dispatch.password is set");
+        }
+        ListenAddress.requireUsable(properties);
+        log.warn(
+                Terms.of(
+                        "dispatch.cluster.tls=false: each host that reaches port {} can join the cluster and read its traffic; stop all instances, and set it to true"),
+                properties.cluster().port());
+    }
+}

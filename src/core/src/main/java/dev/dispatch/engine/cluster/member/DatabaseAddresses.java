@@ -1,0 +1,53 @@
+package dev.dispatch.engine.cluster.member;
+
+import com.hazelcast.config.TcpIpConfig;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Where to search for other members with the discovery {@code database}, and where to listen. Thread-safe. */
+final class DatabaseAddresses extends TcpIpConfig {
+    /** Set by Kubernetes, Amazon ECS, Cloud Run, and Podman or systemd. */
+    private static final List<String> CONTAINER_VARIABLES =
+            List.of("KUBERNETES_SERVICE_HOST", "ECS_CONTAINER_METADATA_URI_V4", "K_SERVICE", "container");
+
+    private final Directory directory;
+
+    DatabaseAddresses(Directory directory) {
+        this.directory = directory;
+    }
+
+    @Override
+    public List<String> getMembers() {
+        return directory.addresses().stream()
+                .map(other -> MemberAddresses.text(other.getAddress(), other.getPort()))
+                .toList();
+    }
+
+    /**
+     * The address of this machine that leads to the database. A database on loopback is either that of a developer, or a proxy beside one
+     * of several instances. The first of these instances has no row to learn from, so a container counts as a sign of others, too.
+     */
+    InetAddress ownAddress(boolean inContainer, Function<List<String>, Optional<InetAddress>> addressTowards) {
+        List<String> servers = directory.databaseHosts();
+        List<List<String>> targets = directory.hasOtherHosts() || (inContainer && !servers.isEmpty())
+                ? List.of(
+                        servers,
+                        getMembers().stream().map(MemberAddresses::host).toList(),
+                        List.of(MemberConfig.ELSEWHERE))
+                : List.of(servers);
+        return targets.stream()
+                .flatMap(hosts -> addressTowards.apply(hosts).stream())
+                .filter(address -> !address.isLoopbackAddress())
+                .findFirst()
+                .orElse(InetAddress.getLoopbackAddress());
+    }
+
+    static boolean isInContainer() {
+        return Files.exists(Path.of("/.dockerenv"))
+                || CONTAINER_VARIABLES.stream().anyMatch(System.getenv()::containsKey);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.dispatch.engine.cluster.member;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+
+/** Forwards connections to a port on loopback, and records their bytes. */
+final class Relay implements AutoCloseable {
+    private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final List<ByteArrayOutputStream> records = new CopyOnWriteArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+
+    Relay(int target) throws IOException {
+        var unused = threads.submit(() -> {
+            while (true) {
+                Socket caller = server.accept();
+                try {
+                    Socket callee = new Socket(server.getInetAddress(), target);
+                    forward(caller, callee);
+                    forward(callee, caller);
+                } catch (ConnectException notListening) {
+                    caller.close();
+                }
+            }
+        });
+    }
+
+    String address() {
+        return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    String traffic() {
+        return records.stream().map(bytes -> bytes.toString(ISO_8859_1)).collect(Collectors.joining());
+    }
+
+    private void forward(Socket from, Socket to) {
+        ByteArrayOutputStream record = new ByteArrayOutputStream();
+        records.add(record);
+        var unused = threads.submit(() -> {
+            try (from;
+                    to) {
+                byte[] bytes = new byte[1_000]; // splits the records of TLS
+                for (int length; (length = from.getInputStream().read(bytes)) > 0; ) {
+                    record.write(bytes, 0, length);
+                    to.getOutputStream().write(bytes, 0, length);
+                }
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        server.close();
+        threads.shutdown();
+    }
+}
