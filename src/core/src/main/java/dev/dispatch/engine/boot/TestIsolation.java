@@ -83,10 +83,14 @@ final class TestIsolation {
             return;
         }
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "dispatch.bind-address", "127.0.0.1",
-                "dispatch.cluster.discovery", "tcp",
-                "dispatch.cluster.members", "127.0.0.1",
-                "dispatch.cluster.minimum-centers", 1));
+                "dispatch.bind-address",
+                "127.0.0.1",
+                "dispatch.cluster.tls",
+                false,
+                "dispatch.cluster.members",
+                "127.0.0.1",
+                "dispatch.cluster.minimum-centers",
+                1));
         if (dropsStore()) { // else the store knows the cluster by its name
             settings.put("dispatch.cluster.name", "test-" + UUID.randomUUID());
             settings.put("dispatch.store.url", "");
@@ -94,6 +98,7 @@ final class TestIsolation {
                     "This test runs its workers alone, and in memory; set dispatch.store.type in the test itself to use a store");
         }
         settings.keySet().removeIf(this::isSetByTest);
+        settings.put("dispatch.cluster.discovery", "tcp"); // which standAlone turns off
         engine.getEnvironment().getPropertySources().addFirst(new MapPropertySource("dispatchTest", settings));
         engine.registerBean(MEMBER, MemberConfigCustomizer.class, () -> this::standAlone);
     }

@@ -10,8 +10,11 @@ import dev.dispatch.engine.turn.ManualClock;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Properties;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringBootVersion;
@@ -26,6 +29,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -37,6 +41,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertiesPropertySource;
+import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 
@@ -73,6 +79,9 @@ class WorkersAutoConfiguration {
         test.apply(context);
         bind(environment, "dispatch", DispatchProperties.class); // refuses an invalid setting before anything starts
         context.registerBean(LoggingSystem.class, () -> loggers);
+        application
+                .getBeanProvider(SslBundles.class)
+                .ifAvailable(bundles -> context.registerBean(SslBundles.class, () -> bundles));
         boolean hasMicrometer = ClassUtils.isPresent(
                 "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
         context.registerBean(Meters.class, () -> hasMicrometer ? MicrometerMeters.of(application) : Meters.NONE);
@@ -106,9 +115,19 @@ class WorkersAutoConfiguration {
                 new MapPropertySource("dispatchStore", Map.of(STORE, store == StoreType.SQLITE ? "sqlite" : "none")));
         sources.addLast(
                 new MapPropertySource("dispatchDefaults", Map.of("dispatch.cluster.name", clusterName(application))));
+        sources.addLast(new PropertiesPropertySource("dispatchReleasedDefaults", releasedDefaults()));
         ConfigurableEnvironment environment = new AbstractEnvironment(sources) {};
         ConfigurationPropertySources.attach(environment);
         return environment;
+    }
+
+    /** Empty, unless the application has the coordinates of the first release, {@code dev.dispatch:dispatch}. */
+    static Properties releasedDefaults() {
+        try {
+            return PropertiesLoaderUtils.loadAllProperties("META-INF/dispatch-defaults.properties");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** By default, only the instances of one application form a cluster. */

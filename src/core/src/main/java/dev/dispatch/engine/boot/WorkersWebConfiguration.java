@@ -4,8 +4,6 @@ import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Properties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +18,6 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
-import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.web.servlet.HandlerMapping;
 import org.springframework.web.servlet.function.RouterFunction;
@@ -52,7 +49,7 @@ class WorkersWebConfiguration {
     }
 
     private static ConsoleAccess access(Environment settings) {
-        Properties defaults = releasedDefaults();
+        Properties defaults = WorkersAutoConfiguration.releasedDefaults();
         String role = WorkersAutoConfiguration.bind(settings, ROLE, String.class)
                 .orElse(defaults.getProperty(ROLE, "DISPATCH"))
                 .strip();
@@ -72,15 +69,6 @@ class WorkersWebConfiguration {
                     LOCAL);
         }
         return new ConsoleAccess(role, local, forwardsHeaders);
-    }
-
-    /** Empty, unless the application has the coordinates of the first release, {@code dev.dispatch:dispatch}. */
-    private static Properties releasedDefaults() {
-        try {
-            return PropertiesLoaderUtils.loadAllProperties("META-INF/dispatch-defaults.properties");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     private static String path(Environment settings) {
