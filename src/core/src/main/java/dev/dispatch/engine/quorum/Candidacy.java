@@ -175,7 +175,7 @@ public final class Candidacy implements Directory, MemberConfigCustomizer {
     public void start(HazelcastInstance member, Collection<RosterClient> kinds) {
         MemberPeers peers = new MemberPeers(member, kinds, properties.cluster().backups());
         requireSameStore(member, peers);
-        boolean isDiscovered = properties.cluster().discovery().name().equals("DATABASE");
+        boolean isDiscovered = properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE;
         Quorum started = new Quorum(peers, heartbeat, isDiscovered, System::nanoTime, steps::release, beats::release);
         quorum = started;
         peers.listen(started);
