@@ -276,7 +276,7 @@ final class WorkerEngine
         candidacy.ifPresent(each -> {
             instances().obey(each::mandate);
             store.orElseThrow().obey(each::mandate);
-            each.start(context.getBean(HazelcastInstance.class), clients.values());
+            each.start(context.getBean(HazelcastInstance.class), clients.values(), context::publishEvent);
         });
         HeapBudget heap = HeapBudget.of(instances(), properties, clients.values());
         List<PoolGate> gates = ApplicationPool.findAll(Objects.requireNonNull(application)).stream()

@@ -3,6 +3,7 @@ package dev.dispatch.engine.quorum;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.Directory;
@@ -30,12 +31,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.util.ErrorHandler;
 
 /** The part of an instance in "one cluster a database", from before its member starts until it stops. Runs a heartbeat and a quorum. */
@@ -170,18 +173,39 @@ public final class Candidacy implements Directory, MemberConfigCustomizer {
      * Begins to decide whether this instance may act.
      *
      * @param kinds may grow later
+     * @param onRefused called if this instance later merges into a cluster with another store
      * @throws StartRefusedException if the members have another store
      */
-    public void start(HazelcastInstance member, Collection<RosterClient> kinds) {
+    public void start(
+            HazelcastInstance member, Collection<RosterClient> kinds, Consumer<StartRefusedException> onRefused) {
         MemberPeers peers = new MemberPeers(member, kinds, properties.cluster().backups());
         requireSameStore(member, peers);
+        member.getLifecycleService().addLifecycleListener(event -> {
+            if (event.getState() == LifecycleState.MERGED) {
+                startThread("quorum-merged", () -> checkStore(member, peers, onRefused));
+            }
+        });
         boolean isDiscovered = properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE;
         Quorum started = new Quorum(peers, heartbeat, isDiscovered, System::nanoTime, steps::release, beats::release);
         quorum = started;
         peers.listen(started);
-        Thread deciding = new Thread(() -> repeat(steps, started::step), "quorum");
-        deciding.setDaemon(true);
-        deciding.start();
+        startThread("quorum", () -> repeat(steps, started::step));
+    }
+
+    private void startThread(String name, Runnable task) {
+        Thread thread = new Thread(new DelegatingErrorHandlingRunnable(task, failures), name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void checkStore(HazelcastInstance member, Peers peers, Consumer<StartRefusedException> onRefused) {
+        try {
+            requireSameStore(member, peers);
+        } catch (StartRefusedException e) {
+            if (!isStopped && !ProcessShutdown.inProgress()) {
+                onRefused.accept(e);
+            }
+        }
     }
 
     /** The heartbeat that the oldest member has written must be in this database. A copy of its database has only an earlier one. */
@@ -222,12 +246,13 @@ public final class Candidacy implements Directory, MemberConfigCustomizer {
         return started == null ? Mandate.PENDING : started.mandate();
     }
 
-    /** Waits until this instance may act, and returns true. Also does so if the database does not answer, so that the application can start. */
+    /** Waits until this instance may act, and returns true. Also does so if the database has never answered, so that the application can start. */
     public boolean awaitMandate(Duration patience) {
         return await(
                 () -> {
                     Roll roll = heartbeat.roll();
-                    return mandate().isGranted() || (roll != null && roll.failure() != null);
+                    return mandate().isGranted()
+                            || (roll != null && roll.failure() != null && heartbeat.secret() == null);
                 },
                 patience);
     }

@@ -60,12 +60,13 @@ final class DeathWatch {
         return Host.isSame(other, self) && !isRunning.test(other.pid());
     }
 
-    /** Whether a later instance listens where another one did. */
+    /** Whether a later instance listens where another one did. Two that have run side by side are on different networks. */
     private static boolean replaces(InstanceRow later, InstanceRow row) {
         InetSocketAddress address = row.address();
         return address != null
                 && address.equals(later.address())
                 && later.startedAt() > row.startedAt()
+                && row.seenAt() - later.startedAt() < RECENT_MILLIS
                 && (!address.getAddress().isLoopbackAddress()
                         || later.identity().host().equals(row.identity().host()));
     }

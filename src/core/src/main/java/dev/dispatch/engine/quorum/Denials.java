@@ -12,11 +12,13 @@ import java.util.stream.Collectors;
  *
  * @param isDiscovered whether instances find each other by the database
  */
-record Denials(boolean isDiscovered) {
+record Denials(UUID self, boolean isDiscovered) {
+    private static final long QUIET_MILLIS = 3_000;
     private static final String EFFECT = "This instance takes no turns and no changes: ";
 
     /** {@code isFresh} says whether the database answers; {@code hasActed}, whether this instance has ever had a mandate. */
-    String explain(Electorate electorate, Set<UUID> together, Roll roll, boolean isFresh, boolean hasActed) {
+    String explain(
+            Electorate electorate, Set<UUID> together, boolean hasData, Roll roll, boolean isFresh, boolean hasActed) {
         List<UUID> missing = electorate.missing(together).stream()
                 .filter(process -> !isFresh || !roll.isDead(process))
                 .toList();
@@ -36,16 +38,22 @@ record Denials(boolean isDiscovered) {
                     + "the cluster %s at %s keeps the same kinds of workers in this store. Stop that cluster, or give each its own store"
                             .formatted(rival.identity().cluster(), rival);
         }
+        if (missing.isEmpty() && !hasData) {
+            return EFFECT + "all remaining instances are drained. Resume or start one";
+        }
         if (missing.isEmpty() || electorate.isAtLeastHalf(together)) {
             return EFFECT + "it waits until the database has recorded who acts";
+        }
+        if (missing.stream().allMatch(process -> roll.seenAt(self) - roll.seenAt(process) > QUIET_MILLIS)) {
+            return EFFECT
+                    + "it waits for %s, and takes over if there is no heartbeat for %d s"
+                            .formatted(names, DeathWatch.SILENCE.toSeconds());
         }
         String remedy = hasActed
                 ? "Check the network between the instances"
                 : isDiscovered
                         ? "Let the instances reach these ports of each other"
                         : "Set dispatch.cluster.discovery=database at all instances that share the database";
-        return EFFECT
-                + "the database lists %s, which it cannot reach. %s; it takes over from instances whose heartbeat stands still for %d s"
-                        .formatted(names, remedy, DeathWatch.SILENCE.toSeconds());
+        return EFFECT + "the database lists %s, which it cannot reach. %s".formatted(names, remedy);
     }
 }

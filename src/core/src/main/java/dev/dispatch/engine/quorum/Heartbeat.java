@@ -124,13 +124,26 @@ public final class Heartbeat {
         Map<String, ClusterRow> clusters = table.clusters();
         ClusterRow own = clusters.get(self.cluster());
         if (own == null || own.secret() == null) {
-            table.register(self.cluster(), Objects.requireNonNullElseGet(secret, Heartbeat::newSecret));
+            // A renamed cluster goes on with the terms of its workers
+            long first = latest.epoch() > 0
+                    ? 0
+                    : clusters.values().stream()
+                            .mapToLong(each -> each.voters().epoch())
+                            .max()
+                            .orElse(0);
+            table.register(self.cluster(), first, Objects.requireNonNullElseGet(secret, Heartbeat::newSecret));
             clusters = table.clusters();
         }
-        long epoch = own(clusters).voters().epoch();
-        if (epoch < latest.epoch() && latest.processes().contains(self.process())) {
+        Voters stored = own(clusters).voters();
+        boolean isVoter = latest.processes().contains(self.process());
+        Roll last = roll;
+        boolean areDead = last != null
+                && last.failure() == null
+                && latest.processes().stream().allMatch(last::isDead);
+        if (stored.epoch() < latest.epoch() && (isVoter || areDead)) {
             log.warn("{} has lost the list of voters; writing it again", table.place());
-            table.compareAndSet(self.cluster(), epoch, latest);
+            table.compareAndSet(
+                    self.cluster(), stored.epoch(), isVoter ? latest : new Voters(latest.epoch(), stored.processes()));
             clusters = table.clusters();
         }
         if (secret == null) {
@@ -172,12 +185,27 @@ public final class Heartbeat {
                     && (isVoter || all.indexOf(row) < all.indexOf(mine))
                     && !Collections.disjoint(row.identity().kinds(), self.kinds())) {
                 rivals.add(row);
+            } else if (isDead
+                    && cluster != null
+                    && isVoter
+                    && !Collections.disjoint(row.identity().kinds(), self.kinds())) {
+                depose(row, cluster.voters(), all, dead);
             }
             if (isDead && !isVoter) {
                 table.delete(row.process(), row.seenAt());
             }
         }
         return new Roll(start, null, own(clusters).voters(), rows, dead, rivals);
+    }
+
+    /** Empties the list of a rival whose voters are all dead. One that was only frozen then waits for this cluster. */
+    private void depose(InstanceRow rival, Voters voters, List<InstanceRow> all, Set<UUID> dead) {
+        if (all.stream()
+                .map(InstanceRow::process)
+                .filter(voters.processes()::contains)
+                .allMatch(dead::contains)) {
+            table.compareAndSet(rival.identity().cluster(), voters.epoch(), new Voters(voters.epoch() + 1, Set.of()));
+        }
     }
 
     /** Deletes the row, so that no instance waits for this one. It must not act or beat again. */

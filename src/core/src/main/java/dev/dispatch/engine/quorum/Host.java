@@ -51,7 +51,9 @@ final class Host {
 
     private static String pidNamespace() {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
+            // The first namespace has the same number on all machines
+            return Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id"))
+                            .get(0) + " " + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
         } catch (IOException | UnsupportedOperationException e) {
             return ""; // not Linux
         }

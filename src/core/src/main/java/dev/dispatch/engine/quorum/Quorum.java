@@ -101,7 +101,7 @@ public final class Quorum {
         this.self = heartbeat.self.process();
         this.peers = peers;
         this.heartbeat = heartbeat;
-        this.denials = new Denials(isDiscovered);
+        this.denials = new Denials(self, isDiscovered);
         this.nanoTime = nanoTime;
         this.wake = wake;
         this.beatNow = beatNow;
@@ -224,7 +224,9 @@ public final class Quorum {
         Set<UUID> together = together();
         boolean isMajority = electorate.isMajority(together);
         Roll roll = heartbeat.roll();
-        boolean isInformed = roll != null && roll.readAt() - wokeAt >= 0;
+        // After a freeze, the first attempt may fail only because its connection is gone
+        boolean isInformed =
+                roll != null && roll.readAt() - wokeAt >= (roll.failure() == null ? 0 : PATIENCE.toNanos());
         Roll fresh = isInformed
                         && roll != null
                         && roll.failure() == null
@@ -237,10 +239,18 @@ public final class Quorum {
         }
         if (!isMajority) {
             wasApart = true;
-            boolean mayWin =
-                    (next != null || electorate.isAtLeastHalf(together)) && now - doubtedAt < PATIENCE.toNanos();
+            boolean mayWin = (next != null
+                            || electorate.isAtLeastHalf(together)
+                            || electorate.missing(together).isEmpty())
+                    && now - doubtedAt < PATIENCE.toNanos();
             if (isInformed && !mayWin && (next == null || (wasGranted && !mandate.isDenied()))) {
-                deny(denials.explain(electorate, together, Objects.requireNonNull(roll), fresh != null, wasGranted));
+                deny(denials.explain(
+                        electorate,
+                        together,
+                        !holders().isEmpty(),
+                        Objects.requireNonNull(roll),
+                        fresh != null,
+                        wasGranted));
             }
         }
         // One proposal is enough, unless its instance lacks the database
@@ -287,7 +297,8 @@ public final class Quorum {
         Stance own = stance(true);
         Set<UUID> asked = new HashSet<>(Set.of(self));
         List<CompletableFuture<Stance>> answers = new ArrayList<>();
-        Object round = pending = new Object();
+        Object round = new Object();
+        pending = round;
         members.forEach((id, peer) -> {
             boolean counts =
                     (peer.holdsData() || electorate.mayVote(peer.process())) && !electorate.hasResigned(peer.process());
@@ -318,8 +329,8 @@ public final class Quorum {
     }
 
     private void retire() {
-        Object retirement = pending = new Object();
-        whenDone(retirement, peers.retire(lostTerm), () -> lostTerm = 0);
+        pending = new Object();
+        whenDone(pending, peers.retire(lostTerm), () -> lostTerm = 0);
     }
 
     /** Runs an action if the stage succeeds, and nothing was lost meanwhile. */

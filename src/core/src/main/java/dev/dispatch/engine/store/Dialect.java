@@ -52,6 +52,9 @@ public abstract class Dialect {
     /** An expression for the time of the database, in epoch milliseconds. */
     abstract String now();
 
+    /** Has the server end the transaction within seconds if this instance falls silent, until {@link #endWrite}. */
+    void limitSilence(JdbcTemplate jdbc) {}
+
     /** Selects a column of a row, and keeps others from changing that row until the transaction ends. */
     String lockShared(String column, String from) {
         return "SELECT " + column + " FROM " + from + " FOR UPDATE";

@@ -165,11 +165,11 @@ public class InstanceTable {
     }
 
     /** Gives a cluster a row and a secret, unless it has them. */
-    public void register(String cluster, String secret) {
+    public void register(String cluster, long epoch, String secret) {
         if (!clusters().containsKey(cluster)) {
             try {
-                var unused = query(jdbc ->
-                        jdbc.update("INSERT INTO dispatch_cluster (name, epoch, voters) VALUES (?, 0, ' ')", cluster));
+                var unused = query(jdbc -> jdbc.update(
+                        "INSERT INTO dispatch_cluster (name, epoch, voters) VALUES (?, ?, ' ')", cluster, epoch));
             } catch (StoreException e) {
                 if (!clusters().containsKey(cluster)) { // else another instance was faster
                     throw e;

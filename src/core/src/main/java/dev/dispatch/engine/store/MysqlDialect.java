@@ -46,6 +46,11 @@ class MysqlDialect extends Dialect {
     }
 
     @Override
+    void limitSilence(JdbcTemplate jdbc) {
+        jdbc.execute("SET wait_timeout = 3");
+    }
+
+    @Override
     String now() {
         return "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
     }

@@ -28,11 +28,14 @@ final class PostgresqlDialect extends Dialect {
         return "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
     }
 
-    /** The lock of an instance that is cut off ends soon. */
+    @Override
+    void limitSilence(JdbcTemplate jdbc) {
+        jdbc.execute("SET LOCAL idle_in_transaction_session_timeout = '3s'");
+    }
+
     @Override
     String lockShared(String column, String from) {
-        return "SELECT %s, set_config('idle_in_transaction_session_timeout', '3s', true) FROM %s FOR SHARE"
-                .formatted(column, from);
+        return "SELECT " + column + " FROM " + from + " FOR SHARE";
     }
 
     @Override

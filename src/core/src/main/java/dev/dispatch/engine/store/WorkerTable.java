@@ -165,15 +165,19 @@ class WorkerTable extends Database implements StoreTable {
         Mandate mandate = requireHeld();
         return super.write(jdbc -> {
             T result = statements.apply(jdbc);
-            // Last: the lock delays the side that takes over
-            String select = dialect().lockShared("epoch", "dispatch_cluster WHERE name = ?");
-            if (mandate.epoch() != 0
-                    && !jdbc.query(select, (row, index) -> row.getLong(1), cluster)
-                            .contains(mandate.epoch())) {
-                throw new StoreException.Superseded();
+            if (mandate.epoch() != 0) {
+                requireEpoch(jdbc, mandate.epoch()); // last, as its lock delays a side that takes over
             }
             return result;
         });
+    }
+
+    private void requireEpoch(JdbcTemplate jdbc, long epoch) {
+        dialect().limitSilence(jdbc);
+        String select = dialect().lockShared("epoch", "dispatch_cluster WHERE name = ?");
+        if (!jdbc.query(select, (row, index) -> row.getLong(1), cluster).contains(epoch)) {
+            throw new StoreException.Superseded();
+        }
     }
 
     private Mandate requireHeld() {

@@ -169,7 +169,7 @@ class OneClusterTests {
         WorkerTable table =
                 new WorkerTable(new ApplicationDatabase(TestDatabase.connect(database.create(folder))), "shop");
         InstanceTable instances = new InstanceTable(table);
-        instances.register("shop", "00");
+        instances.register("shop", 0, "00");
         instances.compareAndSet("shop", 0, new Voters(1, Set.of(UUID.randomUUID())));
         table.obey(() -> new Mandate(Mandate.State.GRANTED, 5, 1, ""));
         table.acquire();
