@@ -1,9 +1,12 @@
 package dev.dispatch.engine.cluster.member;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.Socket;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -14,11 +17,9 @@ import org.springframework.boot.ssl.SslStoreBundle;
 
 /** The key and the parameters of mutual TLS between members. Host names are not checked: each trusted key is a member. Thread-safe. */
 public final class MemberTls {
-    /**
-     * The JDK's AES-GCM is fast only once the optimizing compiler has compiled it. Before, or without that compiler, a migration can delay
-     * heartbeats until members are lost. It remains for JVMs without ChaCha20.
-     */
-    private static final List<String> CIPHERS = List.of("TLS_CHACHA20_POLY1305_SHA256", "TLS_AES_128_GCM_SHA256");
+    private static final String AES = "TLS_AES_128_GCM_SHA256";
+    private static final String CHACHA = "TLS_CHACHA20_POLY1305_SHA256";
+    private static final boolean HAS_FAST_AES = hasFastAes();
 
     private final String requirement;
     private volatile SSLContext context;
@@ -75,10 +76,29 @@ public final class MemberTls {
 
     private SSLParameters parameters() {
         SSLParameters parameters = context.getDefaultSSLParameters();
-        List<String> available = List.of(parameters.getCipherSuites());
-        parameters.setCipherSuites(CIPHERS.stream().filter(available::contains).toArray(String[]::new));
+        parameters.setCipherSuites(ciphers(List.of(parameters.getCipherSuites()), HAS_FAST_AES));
         parameters.setProtocols(new String[] {"TLSv1.3"});
         parameters.setNeedClientAuth(true);
         return parameters;
+    }
+
+    /**
+     * Java 17 is ten times as fast with AES as with ChaCha20, but only in code of its optimizing compiler. Without that compiler, AES is so
+     * slow that a migration delays heartbeats until members are lost. So such a member does not accept AES, if it has a choice.
+     */
+    static String[] ciphers(List<String> available, boolean hasFastAes) {
+        Stream<String> wanted = hasFastAes || !available.contains(CHACHA) ? Stream.of(AES, CHACHA) : Stream.of(CHACHA);
+        return wanted.filter(available::contains).toArray(String[]::new);
+    }
+
+    private static boolean hasFastAes() {
+        try {
+            HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+            return jvm != null
+                    && jvm.getVMOption("TieredStopAtLevel").getValue().equals("4")
+                    && jvm.getVMOption("UseAES").getValue().equals("true");
+        } catch (IllegalArgumentException | NoClassDefFoundError anotherJvm) {
+            return false;
+        }
     }
 }

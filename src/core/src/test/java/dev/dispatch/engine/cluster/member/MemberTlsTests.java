@@ -48,6 +48,16 @@ class MemberTlsTests {
                 .endsWith("d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a");
     }
 
+    @Test
+    void memberWithSlowAesAcceptsOnlyChaChaIfItHasThat() {
+        String aes = "TLS_AES_128_GCM_SHA256";
+        String chaCha = "TLS_CHACHA20_POLY1305_SHA256";
+
+        assertThat(MemberTls.ciphers(List.of(chaCha, aes), true)).containsExactly(aes, chaCha);
+        assertThat(MemberTls.ciphers(List.of(chaCha, aes), false)).containsExactly(chaCha);
+        assertThat(MemberTls.ciphers(List.of(aes), false)).containsExactly(aes);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void trafficShowsStatesOnlyWithoutTls(boolean secure) throws IOException {
