@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +70,7 @@ final class WorkerEngine
     /** Starts before the web server and stops after it, so requests can always use workers. */
     private static final int PHASE = DEFAULT_PHASE - 4_096;
 
-    /** How long running turns may take when the application stops. Compose kills it after 40 s. */
+    /** How long running turns may take when the application stops, unless it has set a timeout for that. */
     private static final Duration DRAIN = Duration.ofSeconds(10);
 
     /** Turns get this time to end after they are interrupted. */
@@ -326,7 +327,10 @@ final class WorkerEngine
                 member, client, heap, store, gates, context.getBean("clusterClock", InstantSource.class), failures);
     }
 
-    /** Lets running turns end, interrupts the rest, saves, and leaves the cluster. Other instances repeat interrupted turns at once. */
+    /**
+     * Lets running turns end, interrupts the rest, saves, and leaves the cluster. If turns take long, the other workers move away meanwhile.
+     * Other instances repeat interrupted turns at once.
+     */
     @Override
     public void stop() {
         synchronized (this) {
@@ -334,9 +338,14 @@ final class WorkerEngine
         }
         background.shutdown();
         kinds.values().forEach(KindRunner::endTurns);
-        if (!awaitDrained(DRAIN)) {
+        String setting = "spring.lifecycle.timeout-per-shutdown-phase";
+        Duration timeout = WorkersAutoConfiguration.bind(context.getEnvironment(), setting, Duration.class)
+                .orElse(DRAIN);
+        // Too few instances accept no result, so the turns would be repeated anyway
+        if (!context.getBean(Drain.class).drainWhile(() -> awaitDrained(timeout, instances()::areEnough))) {
+            log.warn("Interrupting any turns that still run; {} gives them up to {} s", setting, timeout.toSeconds());
             kinds.values().forEach(KindRunner::interruptTurns);
-            if (!awaitDrained(INTERRUPTION)) {
+            if (!awaitDrained(INTERRUPTION, () -> true)) {
                 log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
             }
         }
@@ -344,11 +353,11 @@ final class WorkerEngine
         context.close();
     }
 
-    private boolean awaitDrained(Duration patience) {
+    private boolean awaitDrained(Duration patience, BooleanSupplier isUseful) {
         LifecycleService member = context.getBean(HazelcastInstance.class).getLifecycleService();
         long start = System.nanoTime();
         while (!kinds.values().stream().allMatch(KindRunner::haveTurnsEnded)) {
-            if (!member.isRunning() || System.nanoTime() - start > patience.toNanos()) {
+            if (!member.isRunning() || !isUseful.getAsBoolean() || System.nanoTime() - start > patience.toNanos()) {
                 return false;
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2));

@@ -8,6 +8,7 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -79,6 +80,33 @@ public class Drain implements DisposableBean {
     public void takeWorkers() {
         isDeferred = false;
         thread.execute(this::step);
+    }
+
+    /**
+     * Runs a wait of a stopping instance, and returns its result. If the wait takes longer than a step, this instance drains as soon as
+     * enough others are active. Not at once: a short stop moves the workers as fast, and only once if all instances stop together.
+     */
+    public boolean drainWhile(BooleanSupplier wait) {
+        Future<?> requests =
+                thread.scheduleWithFixedDelay(this::request, Instant.now().plus(STEP), STEP);
+        try {
+            return wait.getAsBoolean();
+        } finally {
+            requests.cancel(false);
+        }
+    }
+
+    private void request() {
+        instances
+                .find(instances.self().id())
+                .filter(self -> self.state() == State.ACTIVE)
+                .ifPresent(self -> {
+                    try {
+                        instances.setDrained(self, true);
+                    } catch (DrainRefusedException e) {
+                        log.debug("This instance keeps its workers for now", e);
+                    }
+                });
     }
 
     /** Makes this instance a data member, now or after it was deferred. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.OutOfMemoryHandlerHelper;
 import com.hazelcast.test.Accessors;
@@ -30,12 +31,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.WebApplicationType;
@@ -45,6 +48,8 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -59,8 +64,16 @@ import org.springframework.test.util.ReflectionTestUtils;
 class StartAndStopTests {
     private static final String OFTEN = "--cron=* * * * * *";
 
+    private static final String TIMEOUT = "--spring.lifecycle.timeout-per-shutdown-phase=";
+    private static final String PATIENT = TIMEOUT + "2m";
+
     /** The instance of each turn. */
     private static final Queue<String> TURNS = new ConcurrentLinkedQueue<>();
+
+    /** The instance of each attempt of a report. */
+    private static final Queue<String> REPORTING = new ConcurrentLinkedQueue<>();
+
+    private static final Semaphore REPORTS = new Semaphore(0);
 
     @ImportAutoConfiguration({
         WorkersAutoConfiguration.class,
@@ -83,6 +96,16 @@ class StartAndStopTests {
                 public Schedule schedule(String state) {
                     return schedule;
                 }
+            };
+        }
+
+        /** Its turns last until {@link #REPORTS} has a permit. */
+        @Bean
+        Worker<Integer> reports(Environment settings) {
+            return (pages, turn) -> {
+                REPORTING.add(settings.getProperty("instance", ""));
+                REPORTS.acquire();
+                return pages + 1;
             };
         }
 
@@ -125,7 +148,10 @@ class StartAndStopTests {
 
     @AfterEach
     void stop() {
+        REPORTS.release(1_000);
         instances.forEach(ConfigurableApplicationContext::close);
+        REPORTS.drainPermits();
+        REPORTING.clear();
         TURNS.clear();
     }
 
@@ -185,6 +211,80 @@ class StartAndStopTests {
                     assertThat(jobs(instance).stream()).hasSize(100);
                 },
                 "--dispatch.cluster.backups=0");
+    }
+
+    @Test
+    void stoppingInstanceGivesItsWorkersAwayWhileALongTurnEnds() {
+        ConfigurableApplicationContext old = start(PATIENT, "--instance=old");
+        jobs(old).enlist(many(100, ""));
+        CompletableFuture<Void> stop = stopDuringAReport(old);
+
+        ConfigurableApplicationContext heir = start("--instance=new");
+        await().until(() -> jobs(heir).stream().allMatch(job -> job.center().equals("Metropolis")));
+        jobs(heir).stream().forEach(job -> jobs(heir).run(job.name()));
+        await().until(() -> TURNS.stream().filter("new"::equals).count() == 100);
+        assertThat(stop).isNotDone();
+
+        REPORTS.release();
+        stop.join();
+        assertThat(reports(heir).stream()).extracting(Status::state).containsExactly(1);
+        assertThat(REPORTING).containsExactly("old");
+    }
+
+    @Test
+    void drainedInstanceSavesItsLongTurnWhenTheOthersStopFirst(@TempDir Path folder) {
+        String[] settings = {PATIENT, "--dispatch.store.type=sqlite", "--dispatch.store.file=" + folder.resolve("db")};
+        ConfigurableApplicationContext slow = start(settings);
+        CompletableFuture<Void> stop = stopDuringAReport(slow);
+        ConfigurableApplicationContext quick = start(settings);
+        jobs(quick).enlist(many(100, ""));
+        await().until(() -> member(quick).getCluster().getMembers().stream().anyMatch(Member::isLiteMember));
+
+        quick.close();
+        REPORTS.release();
+        stop.join();
+
+        ConfigurableApplicationContext next = start(settings);
+        assertThat(reports(next).stream()).extracting(Status::state).containsExactly(1);
+        assertThat(jobs(next).stream()).hasSize(100);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void turnThatOutlastsTheTimeoutOfSpringIsRepeatedElsewhere(CapturedOutput log) {
+        ConfigurableApplicationContext old =
+                start(TIMEOUT + "1s", "--instance=old", "--logging.level.dev.dispatch.worker=warn");
+        reports(old).enlist("Report", 0);
+        await().until(() -> !REPORTING.isEmpty());
+        start("--instance=new");
+
+        old.close();
+
+        await().untilAsserted(() -> assertThat(REPORTING).containsExactly("old", "new"));
+        assertThat(log).contains("gives them up to 1 s");
+    }
+
+    @Test
+    void stopDoesNotWaitForATurnWhoseResultTooFewInstancesWouldRefuse() {
+        String[] settings = {PATIENT, "--dispatch.cluster.minimum-centers=2"};
+        List<ConfigurableApplicationContext> both = List.of(start(settings), start(settings));
+        reports(both.get(0)).enlist("Report", 0);
+        await().until(() -> !REPORTING.isEmpty());
+
+        List<CompletableFuture<Void>> stops =
+                both.stream().map(instance -> inThread(instance::close)).toList();
+
+        await().until(() -> stops.stream().allMatch(CompletableFuture::isDone));
+    }
+
+    private static CompletableFuture<Void> stopDuringAReport(ConfigurableApplicationContext instance) {
+        reports(instance).enlist("Report", 0);
+        await().until(() -> !REPORTING.isEmpty());
+        return inThread(instance::close);
+    }
+
+    private static Workers<Integer> reports(ConfigurableApplicationContext instance) {
+        return DeviceApplication.workers(instance, "reports");
     }
 
     private static HazelcastInstance member(ConfigurableApplicationContext instance) {
