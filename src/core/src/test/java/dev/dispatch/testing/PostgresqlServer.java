@@ -1,5 +1,6 @@
 package dev.dispatch.testing;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.TestSocketUtils;
@@ -37,21 +39,35 @@ public final class PostgresqlServer {
     private final Path binaries = binaries();
     private final Path folder = Files.createTempDirectory("postgresql");
     private final Path data = folder.resolve("data");
-    private final int port = TestSocketUtils.findAvailableTcpPort();
+    private final int port;
+    private final List<String> launcher;
 
     private PostgresqlServer() throws IOException {
+        this(List.of(), TestSocketUtils.findAvailableTcpPort(), null);
+    }
+
+    private PostgresqlServer(List<String> launcher, int port, @Nullable PostgresqlServer primary) throws IOException {
+        this.launcher = launcher;
+        this.port = port;
         Path password = Files.writeString(folder.resolve("password"), PASSWORD);
         if (ROOT) {
             // PostgreSQL refuses to run as root; the package has made this user
             run(List.of("chown", "-R", "postgres", folder.toString()));
         }
-        run(command(
-                "initdb",
-                "--auth=scram-sha-256",
-                "--username=" + USER,
-                "--pwfile=" + password,
-                "--encoding=UTF8",
-                "--locale=C.UTF-8"));
+        if (primary == null) {
+            run(command(
+                    "initdb",
+                    "--auth=scram-sha-256",
+                    "--username=" + USER,
+                    "--pwfile=" + password,
+                    "--encoding=UTF8",
+                    "--locale=C.UTF-8"));
+            Files.writeString(data.resolve("pg_hba.conf"), "host all all samenet scram-sha-256\n", APPEND);
+        } else {
+            String source = "host=%s port=%d user=%s password=%s".formatted(primary.folder, port, USER, PASSWORD);
+            run(command(
+                    "pg_basebackup", "--dbname=" + source, "--write-recovery-conf", "--checkpoint=fast", "--no-sync"));
+        }
         Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
         start();
     }
@@ -81,6 +97,25 @@ public final class PostgresqlServer {
                 """);
         server.start();
         return server;
+    }
+
+    /**
+     * Starts another server, on the usual port of all addresses of a network namespace.
+     *
+     * @param launcher the words that run a command in that namespace
+     */
+    public static PostgresqlServer in(List<String> launcher) throws IOException {
+        return new PostgresqlServer(launcher, 5432, null);
+    }
+
+    /** Starts an asynchronous standby in another network namespace. It replicates over a Unix socket. */
+    public PostgresqlServer standbyIn(List<String> launcher) throws IOException {
+        return new PostgresqlServer(launcher, port, this);
+    }
+
+    /** Makes this standby a primary. */
+    public void promote() {
+        run(command("pg_ctl", "promote", "-w"));
     }
 
     private static final class Shared {
@@ -148,9 +183,12 @@ public final class PostgresqlServer {
             signal("CONT");
             return;
         }
-        String options = "-c listen_addresses=127.0.0.1 -c fsync=off -c unix_socket_directories=%s -p %d"
-                .formatted(folder, port);
-        run(command("pg_ctl", "start", "-w", "-l", folder.resolve("log").toString(), "-o", options));
+        String options = "-c listen_addresses=%s -c fsync=off -c unix_socket_directories=%s -p %d"
+                .formatted(launcher.isEmpty() ? "127.0.0.1" : "0.0.0.0", folder, port);
+        List<String> command =
+                command("pg_ctl", "start", "-w", "-l", folder.resolve("log").toString(), "-o", options);
+        command.addAll(0, launcher);
+        run(command);
     }
 
     /** Ends all connections at once. */
@@ -180,13 +218,17 @@ public final class PostgresqlServer {
         return Long.parseLong(lines.findFirst().orElseThrow());
     }
 
-    private void delete() {
-        stop();
+    /** Stops it if it runs, and deletes its files. */
+    public void delete() {
+        if (Files.exists(data.resolve("postmaster.pid"))) {
+            stop();
+        }
         FileSystemUtils.deleteRecursively(folder.toFile());
     }
 
     private List<String> command(String program, String... arguments) {
         List<String> command = asUser(binaries.resolve(program).toString(), "-D", data.toString());
+
         command.addAll(List.of(arguments));
         return command;
     }
