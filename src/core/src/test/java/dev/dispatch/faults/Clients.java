@@ -1,0 +1,119 @@
+package dev.dispatch.faults;
+
+import static dev.dispatch.faults.LedgerApplication.LEDGERS;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/** Updates, enlists and terminates workers at all instances, and remembers what was acknowledged. Thread-safe. */
+final class Clients {
+    /** So many idle workers stay, so that the loss of an enlistment shows. */
+    private static final int GUESTS = 30;
+
+    private final RandomGenerator random = new Random();
+    private final Map<String, Change> expected = new HashMap<>();
+    private final Deque<String> guests = new ArrayDeque<>();
+    private final List<Change> acknowledged = new ArrayList<>();
+    private final List<Change> lost = new ArrayList<>();
+    private long last;
+    private long oldest;
+    private long lastChecked;
+    private boolean isPaused;
+
+    /**
+     * An acknowledged change.
+     *
+     * @param fact the entry of an update, or the name of a worker
+     * @param isPresent false if the change has removed the fact
+     */
+    record Change(Instance instance, String fact, boolean isPresent, long sentAt, long acknowledgedAt) {}
+
+    /** Sends one change, and does not wait. A change that fails may or may not have happened. */
+    synchronized void change(Instance instance) {
+        if (isPaused) {
+            return;
+        }
+        long number = ++last;
+        long now = System.currentTimeMillis();
+        int kind = random.nextInt(5);
+        if (kind == 0) {
+            String guest = "guest-" + number;
+            var unused = instance.send("enlist " + guest)
+                    .thenAccept(answer -> enlisted(new Change(instance, guest, true, now, answer.time())));
+        } else if (kind == 1 && guests.size() > GUESTS) {
+            String guest = guests.remove();
+            Change enlistment = expected.remove(guest);
+            var unused = instance.send("terminate " + guest).thenAccept(answer -> {
+                if (Boolean.parseBoolean(answer.text())) {
+                    expect(new Change(instance, guest, false, now, answer.time()));
+                } else {
+                    lose(enlistment);
+                }
+            });
+        } else {
+            String ledger = LEDGERS.get(random.nextInt(LEDGERS.size()));
+            var unused = instance.send("update %s %d %d".formatted(ledger, number, oldest))
+                    .thenAccept(answer -> expect(new Change(instance, "" + number, true, now, answer.time())));
+        }
+    }
+
+    private synchronized void enlisted(Change change) {
+        expect(change);
+        guests.add(change.fact());
+    }
+
+    private synchronized void expect(Change change) {
+        acknowledged.add(change);
+        expected.put(change.fact(), change);
+    }
+
+    synchronized void lose(Change change) {
+        lost.add(change);
+        expected.remove(change.fact());
+        guests.remove(change.fact());
+    }
+
+    /** When one side first acknowledged a change that was sent since some time; {@code Long.MAX_VALUE} if it has not. */
+    synchronized long acknowledgedAt(List<Instance> side, long since) {
+        return acknowledged.stream()
+                .filter(change -> side.contains(change.instance()) && change.sentAt() >= since)
+                .mapToLong(Change::acknowledgedAt)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Sends no more changes until {@link #resume}, and returns the changes that must show. */
+    synchronized List<Change> pause() {
+        isPaused = true;
+        expected.keySet().removeIf(fact -> !fact.startsWith("guest-") && Long.parseLong(fact) < oldest);
+        return List.copyOf(expected.values());
+    }
+
+    /** The changes that a list of names and entries does not show. */
+    static List<Change> missing(List<Change> changes, String facts) {
+        Set<String> present = Set.copyOf(List.of(facts.split(" ")));
+        return changes.stream()
+                .filter(change -> present.contains(change.fact()) != change.isPresent())
+                .toList();
+    }
+
+    record Tally(int acknowledged, List<Change> lost) {}
+
+    /** Begins a new count, and returns the last one. States stay small, as updates drop the entries that were checked twice. */
+    synchronized Tally resume() {
+        Tally tally = new Tally(acknowledged.size(), List.copyOf(lost));
+        acknowledged.clear();
+        lost.clear();
+        oldest = lastChecked;
+        lastChecked = last;
+        isPaused = false;
+        return tally;
+    }
+}

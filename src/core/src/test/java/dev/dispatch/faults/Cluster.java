@@ -1,0 +1,205 @@
+package dev.dispatch.faults;
+
+import dev.dispatch.faults.Network.Host;
+import dev.dispatch.testing.PostgresqlServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Instances, their database and their clients, on a network of their own. Confined to one thread. */
+final class Cluster implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    /** Each instance gets a change this often. */
+    private static final long CHANGE_MILLIS = 100;
+
+    private final Network network = new Network();
+    private final Turns turns = new Turns();
+    private final Clients clients = new Clients();
+    private final List<Instance> instances = new CopyOnWriteArrayList<>();
+    private final List<Instance> started = new ArrayList<>();
+    private final ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+    private final List<String> java;
+    private final Path folder;
+    private Host databaseHost = network.add();
+    private PostgresqlServer database = PostgresqlServer.in(databaseHost.launcher());
+
+    /**
+     * Starts no instance yet.
+     *
+     * @param java the command of an instance
+     * @param folder gets the logs
+     */
+    Cluster(List<String> java, Path folder) throws IOException {
+        this.java = java;
+        this.folder = Files.createDirectories(folder);
+        var unused = load.scheduleWithFixedDelay(
+                () -> instances.stream().filter(Instance::isReady).forEach(clients::change),
+                0,
+                CHANGE_MILLIS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    Network network() {
+        return network;
+    }
+
+    Turns turns() {
+        return turns;
+    }
+
+    Clients clients() {
+        return clients;
+    }
+
+    Host databaseHost() {
+        return databaseHost;
+    }
+
+    PostgresqlServer database() {
+        return database;
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    /** The instances that were neither killed nor stopped, in the order of their starts. */
+    List<Instance> instances() {
+        return List.copyOf(instances);
+    }
+
+    /** Starts an instance, and does not wait. */
+    Instance start(Host host, String... settings) throws IOException {
+        List<String> command = new ArrayList<>(java);
+        command.add("--url=jdbc:postgresql://%s/postgres".formatted(databaseHost.address()));
+        command.addAll(List.of(settings));
+        Instance instance = new Instance(host, command, folder.resolve(started.size() + 1 + ".log"), turns);
+        started.add(instance);
+        instances.add(instance);
+        note("Started " + instance);
+        return instance;
+    }
+
+    /** Starts instances on new hosts, all at once, and does not wait. */
+    List<Instance> start(int count, String... settings) throws IOException {
+        List<Host> hosts = new ArrayList<>();
+        while (hosts.size() < count) {
+            hosts.add(network.add());
+        }
+        return start(hosts, settings);
+    }
+
+    List<Instance> start(List<Host> hosts, String... settings) throws IOException {
+        List<Instance> added = new ArrayList<>();
+        for (Host host : hosts) {
+            added.add(start(host, settings));
+        }
+        return added;
+    }
+
+    void kill(List<Instance> victims) throws IOException {
+        end(victims, "Killing ", Instance::kill);
+    }
+
+    /** Stops instances gracefully, and waits for their end. Their clients go on meanwhile. */
+    void stop(List<Instance> victims) throws IOException {
+        end(victims, "Stopping ", Instance::stop);
+    }
+
+    private void end(List<Instance> victims, String verb, Consumer<Instance> signal) throws IOException {
+        note(verb + victims);
+        victims.forEach(signal);
+        victims.forEach(Instance::awaitExit);
+        instances.removeAll(victims);
+    }
+
+    /** Replaces the database by a standby behind the same address, and returns when the old one went silent. */
+    long failOver() throws IOException {
+        Host twin = network.twinOf(databaseHost);
+        PostgresqlServer standby = database.standbyIn(twin.launcher());
+        long time = note("Failing over");
+        network.unplug(databaseHost);
+        database.delete();
+        databaseHost = twin;
+        database = standby;
+        database.promote();
+        network.plug(twin);
+        return time;
+    }
+
+    /** Waits until all instances are ready and healthy, and count each other as members. Returns that time. */
+    long awaitWhole() throws IOException {
+        await(
+                "the cluster was whole",
+                () -> instances.stream()
+                        .allMatch(instance -> instance.isReady()
+                                && instance.members().size() == instances.size()
+                                && instance.ask("health").contains("status=UP")));
+        return note("Whole");
+    }
+
+    /** Waits until all workers have their backups. */
+    void awaitSafe() {
+        await(
+                "all workers had backups",
+                () -> Boolean.parseBoolean(instances.get(0).ask("safe")));
+    }
+
+    /** Waits for a condition, which the end of an instance would spoil. */
+    void await(String what, BooleanSupplier condition) {
+        long deadline = System.currentTimeMillis() + PATIENCE.toMillis();
+        while (!condition.getAsBoolean()) {
+            Optional<Instance> ended =
+                    instances.stream().filter(Instance::hasEnded).findAny();
+            if (ended.isPresent() || System.currentTimeMillis() > deadline) {
+                throw new IllegalStateException("%s before %s"
+                        .formatted(
+                                ended.map(instance -> instance + " ended").orElse(PATIENCE.toSeconds() + " s passed"),
+                                what));
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+    }
+
+    /** The instances whose start has failed, or which have ended by themselves before they were ready. */
+    List<Instance> failedStarts() {
+        return instances.stream()
+                .filter(instance -> instance.hasEnded() && !instance.isReady())
+                .toList();
+    }
+
+    /** Appends a line to the log of the harness, and returns its time. */
+    long note(String event) throws IOException {
+        Instant now = Instant.now();
+        Files.writeString(
+                folder.resolve("harness.log"),
+                now + " " + event + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+        return now.toEpochMilli();
+    }
+
+    @Override
+    public void close() {
+        load.shutdown();
+        started.forEach(Instance::kill);
+        database.delete();
+        network.close();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.dispatch.faults;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Hosts on one bridge. The bridge and each host have a network namespace of their own, so nothing of the machine changes, and no packet
+ * leaves it. Needs root, {@code ip} and {@code iptables}. Not thread-safe.
+ */
+final class Network implements AutoCloseable {
+    static final int MEMBER_PORT = 5701;
+
+    private final List<Process> namespaces = new ArrayList<>();
+    private final Set<Host> filtering = new HashSet<>();
+    private final Process bridge = namespace();
+    private int hosts;
+
+    Network() throws IOException {
+        run(bridge, "ip link add name bridge0 up type bridge");
+    }
+
+    /** A machine with one address. It exists as long as its namespace. */
+    record Host(int number, Process namespace) {
+        String address() {
+            return "10.0.%d.%d".formatted(number / 256, number % 256);
+        }
+
+        /** The words that run a command on this host. */
+        List<String> launcher() {
+            return enter(namespace);
+        }
+
+        private String port() {
+            return "port" + namespace.pid();
+        }
+    }
+
+    /** Adds a host with an address that no host has had. */
+    Host add() throws IOException {
+        Host host = unplugged(++hosts);
+        plug(host);
+        return host;
+    }
+
+    /** Adds an unplugged host that can take the place of another one. */
+    Host twinOf(Host host) throws IOException {
+        return unplugged(host.number());
+    }
+
+    private Host unplugged(int number) throws IOException {
+        Host host = new Host(number, namespace());
+        run(
+                bridge,
+                "ip link add name %s up type veth peer name eth0 netns %d"
+                        .formatted(host.port(), host.namespace().pid()));
+        // The hardware address follows from the number, so that caches of ARP also hold for a twin
+        run(
+                host.namespace(),
+                "ip link set lo up; ip link set eth0 address 02:00:00:00:%02x:%02x up; ip address add %s/16 dev eth0"
+                        .formatted(number / 256, number % 256, host.address()));
+        return host;
+    }
+
+    void plug(Host host) throws IOException {
+        run(bridge, "ip link set %s master bridge0".formatted(host.port()));
+    }
+
+    /** Silently drops all packets from and to a host. */
+    void unplug(Host host) throws IOException {
+        run(bridge, "ip link set %s nomaster".formatted(host.port()));
+    }
+
+    /** Silently drops all packets between a host and some others. */
+    void cut(Host host, List<Host> others) throws IOException {
+        drop(host, "--source " + others.stream().map(Host::address).collect(Collectors.joining(",")));
+        for (Host other : others) {
+            drop(other, "--source " + host.address());
+        }
+    }
+
+    /** Silently drops what other hosts send to the port of the member. Its own connections work. */
+    void firewall(Host host) throws IOException {
+        drop(host, "--in-interface eth0 --protocol tcp --dport " + MEMBER_PORT);
+    }
+
+    private void drop(Host host, String packets) throws IOException {
+        filtering.add(host);
+        run(host.namespace(), "iptables --wait --append INPUT %s --jump DROP".formatted(packets));
+    }
+
+    /** Removes all cuts and firewalls. */
+    void heal() throws IOException {
+        for (Host host : filtering) {
+            run(host.namespace(), "iptables --wait --flush INPUT");
+        }
+        filtering.clear();
+    }
+
+    /** Returns the next packets between members, with a character for each byte. Needs {@code tcpdump}. */
+    String capture(int packets, Path file) throws IOException {
+        run(bridge, "timeout 60 tcpdump -i bridge0 -c %d -w - tcp port %d >'%s'".formatted(packets, MEMBER_PORT, file));
+        return Files.readString(file, StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public void close() {
+        namespaces.forEach(Process::destroy);
+    }
+
+    /** A process that holds a new namespace, at most until this JVM ends. */
+    private Process namespace() throws IOException {
+        Process process = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat")
+                .redirectErrorStream(true)
+                .start();
+        namespaces.add(process);
+        // Before that line, the process may still be in the network of the machine
+        String line = process.inputReader(UTF_8).readLine();
+        if (!"".equals(line)) {
+            throw new IOException("Network namespaces need root: " + line);
+        }
+        return process;
+    }
+
+    private static List<String> enter(Process namespace) {
+        return List.of("nsenter", "--target", "" + namespace.pid(), "--net");
+    }
+
+    private static void run(Process namespace, String script) throws IOException {
+        List<String> command = new ArrayList<>(enter(namespace));
+        command.addAll(List.of("sh", "-ec", script));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        if (process.onExit().join().exitValue() != 0) {
+            throw new IOException(script + " failed: " + output.strip());
+        }
+    }
+}
