@@ -17,6 +17,8 @@ import java.util.function.DoubleSupplier;
 final class WorkersScenario extends Scenario {
     private static final Duration WARM_UP = Duration.ofMinutes(2);
     private static final JvmOptions JVM = JvmOptions.of("-XX:+UseSerialGC -Xmx1g");
+    private static final JvmOptions WITH_TLS =
+            JvmOptions.of(JVM + " -Ddispatch.cluster.tls=true -Ddispatch.password=only-for-the-benchmark");
     private static final String TABLE = """
             CREATE TABLE scheduled_tasks (task_name TEXT NOT NULL, task_instance TEXT NOT NULL, task_data BYTEA, \
             execution_time TIMESTAMPTZ NOT NULL, picked BOOLEAN NOT NULL, picked_by TEXT, last_success TIMESTAMPTZ, \
@@ -49,6 +51,11 @@ final class WorkersScenario extends Scenario {
             Map<String, String> labels = Row.labels("workers", size, "contestant", "dispatch");
             PeerSystem dispatch = PeerSystem.of("workers", JVM);
             rows.add(context.attempt(labels, () -> row(context, dispatch, size, labels, () -> 0)));
+            if (size.equals(Size.TWO_HUNDRED_THOUSAND)) {
+                Map<String, String> secure = Row.labels("workers", size, "contestant", "dispatch with TLS");
+                rows.add(context.attempt(
+                        secure, () -> row(context, PeerSystem.of("workers", WITH_TLS), size, secure, () -> 0)));
+            }
             if (size.equals(Size.TWENTY_THOUSAND) && !context.peers().isEmpty()) {
                 rows.add(onDatabase(context, size, Row.labels("workers", size, "contestant", "db-scheduler")));
             }
