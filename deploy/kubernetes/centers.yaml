@@ -55,6 +55,9 @@ spec:
               value: kubernetes
             - name: DISPATCH_CLUSTER_MEMBERS
               value: dispatch-cluster
+            # With a key derived from the password. Centers that run without it must stop first: scale to 0
+            - name: DISPATCH_CLUSTER_TLS
+              value: "true"
             - name: DISPATCH_PASSWORD
               valueFrom:
                 secretKeyRef:

@@ -1,4 +1,4 @@
-# Cluster traffic is not authenticated, so only centers may reach the cluster port
+# Only centers may reach the cluster port: its certificate would let others guess the password offline
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

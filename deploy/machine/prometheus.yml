@@ -1,4 +1,4 @@
-# Scrapes all three centers through WireGuard: /etc/prometheus/prometheus.yml. See docs/center/production.md
+# Scrapes all three centers: /etc/prometheus/prometheus.yml. See docs/center/production.md
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -13,6 +13,8 @@ alerting:
 
 scrape_configs:
   - job_name: dispatch
+    scheme: https
+    tls_config: { ca_file: /etc/machines.pem }
     metrics_path: /actuator/prometheus
     authorization: { credentials_file: token }
-    static_configs: [{ targets: ["10.49.0.1:4900", "10.49.0.2:4900", "10.49.0.3:4900"] }]
+    static_configs: [{ targets: ["machine1.internal:4900", "machine2.internal:4900", "machine3.internal:4900"] }]

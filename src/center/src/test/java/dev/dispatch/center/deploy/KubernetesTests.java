@@ -152,6 +152,11 @@ class KubernetesTests {
     }
 
     @Test
+    void centersUseTls() {
+        assertThat(value("DISPATCH_CLUSTER_TLS")).isEqualTo("true");
+    }
+
+    @Test
     void secretsHaveNoValueInTheFile() {
         assertThat(center.each("env"))
                 .filteredOn(variable -> variable.at("valueFrom.secretKeyRef").isObject()
