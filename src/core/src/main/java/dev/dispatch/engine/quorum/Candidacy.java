@@ -279,6 +279,10 @@ public final class Candidacy implements Directory, MemberConfigCustomizer {
         }
         Quorum started = quorum;
         if (started != null) {
+            long start = System.nanoTime();
+            while (started.lacksSuccessor() && System.nanoTime() - start < PATIENCE.toNanos()) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            }
             started.resign()
                     .toCompletableFuture()
                     .whenComplete((told, failure) -> log.debug("Resigned", failure))

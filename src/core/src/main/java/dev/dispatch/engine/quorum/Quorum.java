@@ -163,7 +163,11 @@ public final class Quorum {
         isUntold |= wasProposed && isFromDatabase;
         proposals.forEach(electorate::propose);
         heartbeat.remember(electorate.voters());
-        boolean isLeftOut = wasVoter && !electorate.isVoter(self) && holders().contains(self);
+        // A proposal that this instance was asked about records its drain, which may be over by now
+        boolean isLeftOut = wasVoter
+                && !wasProposed
+                && !electorate.isVoter(self)
+                && holders().contains(self);
         if (isLeftOut || (term != 0 && !electorate.isMajority(together()))) {
             doubt();
         }
@@ -369,6 +373,13 @@ public final class Quorum {
             log.warn("{}", reason);
         }
         mandate = Mandate.denied(reason);
+    }
+
+    /** Whether other instances hold data, but none of them votes yet. They would retire their rosters if this one resigned now. */
+    synchronized boolean lacksSuccessor() {
+        List<UUID> others =
+                holders().stream().filter(process -> !process.equals(self)).toList();
+        return mandate.isGranted() && !others.isEmpty() && others.stream().noneMatch(electorate::isVoter);
     }
 
     /** Ends the mandate for good. The others then count without this instance; the stage completes when they know it. */
