@@ -349,6 +349,7 @@ final class WorkerEngine
                 log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
             }
         }
+        context.getBean(Drain.class).handOver(); // while this instance still votes
         stopKinds();
         context.close();
     }

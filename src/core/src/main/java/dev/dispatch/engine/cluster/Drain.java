@@ -218,7 +218,8 @@ public class Drain implements DisposableBean {
     }
 
     /** Before the last active instance leaves, it resumes a drained one and waits for it. Otherwise the workers would end with this instance. */
-    void handOver() {
+    public void handOver() {
+        instances.self().become(State.LEAVING);
         long start = System.nanoTime();
         while (hazelcast.getLifecycleService().isRunning()
                 && holdsData()

@@ -247,6 +247,7 @@ class StartAndStopTests {
         ConfigurableApplicationContext next = start(settings);
         assertThat(reports(next).stream()).extracting(Status::state).containsExactly(1);
         assertThat(jobs(next).stream()).hasSize(100);
+        assertThat(REPORTING).hasSize(1);
     }
 
     @Test
