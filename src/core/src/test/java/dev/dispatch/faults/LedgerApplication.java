@@ -200,7 +200,8 @@ class LedgerApplication {
                         .map(each -> each.getAddress().getHost())
                         .collect(joining(" "));
             case "safe" -> member.getPartitionService().isClusterSafe();
-            case "exhaust" -> exhaust(pool);
+            case "rekey" -> new JdbcTemplate(pool).update("UPDATE dispatch_cluster SET secret = repeat('42', 32)");
+case "exhaust" -> exhaust(pool);
             case "release" -> release();
             default -> throw new IllegalArgumentException("There is no call " + call);
         };

@@ -209,7 +209,13 @@ final class Run {
         row.add(LONGEST_PAUSE, turns.longestPause(fault, whole), AFTER_SILENCE);
     }
 
-    /** Watches a stranger until it ends, or for longer than the 30 s after which an unready application takes turns. */
+    /** Somebody has changed the secret in the database, and has not stopped the instances that use the old one. */
+void refuseOtherKey() throws IOException {
+cluster.instances().get(0).ask("rekey");
+refuse(false, "secret");
+}
+
+/** Watches a stranger until it ends, or for longer than the 30 s after which an unready application takes turns. */
     void refuse(boolean isFirewalled, String keyword, String... settings) throws IOException {
         List<Instance> members = cluster.instances();
         Host host = network.add();
