@@ -17,6 +17,9 @@ final class Clients {
     /** So many idle workers stay, so that the loss of an enlistment shows. */
     private static final int GUESTS = 30;
 
+    /** For each instance. Updates precede turns, so an unbounded backlog of them would stop all turns on a busy machine. */
+    private static final int OPEN_CALLS = 8;
+
     private final RandomGenerator random = new Random();
     private final Map<String, Change> expected = new HashMap<>();
     private final Deque<String> guests = new ArrayDeque<>();
@@ -37,7 +40,7 @@ final class Clients {
 
     /** Sends one change, and does not wait. A change that fails may or may not have happened. */
     synchronized void change(Instance instance) {
-        if (isPaused) {
+        if (isPaused || instance.openCalls() >= OPEN_CALLS) {
             return;
         }
         long number = ++last;

@@ -26,7 +26,7 @@ final class Cluster implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** Each instance gets a change this often. */
-    private static final long CHANGE_MILLIS = 100;
+    private static final long CHANGE_MILLIS = 200;
 
     private final Network network = new Network();
     private final Turns turns = new Turns();

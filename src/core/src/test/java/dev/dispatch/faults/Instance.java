@@ -92,6 +92,10 @@ final class Instance {
         return answer.orTimeout(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
+    synchronized int openCalls() {
+        return calls.size();
+    }
+
     String ask(String call) {
         return send(call).join().text();
     }

@@ -201,7 +201,7 @@ class LedgerApplication {
                         .collect(joining(" "));
             case "safe" -> member.getPartitionService().isClusterSafe();
             case "rekey" -> new JdbcTemplate(pool).update("UPDATE dispatch_cluster SET secret = repeat('42', 32)");
-case "exhaust" -> exhaust(pool);
+            case "exhaust" -> exhaust(pool);
             case "release" -> release();
             default -> throw new IllegalArgumentException("There is no call " + call);
         };

@@ -74,7 +74,10 @@ final class Run {
         long fault = cluster.note("Cutting off " + victim);
         network.cut(victim.host(), unreachable);
         long cut = currentTimeMillis();
-        row.add(GOES_ON, awaitGoingOn(cut, List.of(others, List.of(victim))) - fault, AFTER_SILENCE);
+        row.add(
+                GOES_ON,
+                awaitGoingOn(cut + Turns.GRACE_MILLIS, List.of(others, List.of(victim))) - fault,
+                AFTER_SILENCE);
         holdUntil(cut + 20_000);
         long healed = cluster.note("Healing");
         network.heal();
@@ -199,7 +202,10 @@ final class Run {
         network.unplug(cluster.databaseHost());
         network.unplug(victim.host());
         cluster.kill(List.of(victim));
-        row.add(GOES_ON, awaitGoingOn(victim.endedAt(), List.of(cluster.instances())) - fault, AFTER_SILENCE);
+        row.add(
+                GOES_ON,
+                awaitGoingOn(victim.endedAt() + Turns.GRACE_MILLIS, List.of(cluster.instances())) - fault,
+                AFTER_SILENCE);
         holdUntil(fault + 20_000);
         long healed = cluster.note("Healing");
         network.plug(cluster.databaseHost());
@@ -210,12 +216,12 @@ final class Run {
     }
 
     /** Somebody has changed the secret in the database, and has not stopped the instances that use the old one. */
-void refuseOtherKey() throws IOException {
-cluster.instances().get(0).ask("rekey");
-refuse(false, "secret");
-}
+    void refuseOtherKey() throws IOException {
+        cluster.instances().get(0).ask("rekey");
+        refuse(false, "secret");
+    }
 
-/** Watches a stranger until it ends, or for longer than the 30 s after which an unready application takes turns. */
+    /** Watches a stranger until it ends, or for longer than the 30 s after which an unready application takes turns. */
     void refuse(boolean isFirewalled, String keyword, String... settings) throws IOException {
         List<Instance> members = cluster.instances();
         Host host = network.add();

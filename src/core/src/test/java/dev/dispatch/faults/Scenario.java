@@ -31,15 +31,19 @@ enum Scenario {
     KILL_ONE_OF_TWO(BUSY, 2, Run::killOne),
     KILL_ONLY(BUSY, 1, run -> run.restartAll(true)),
     OTHER_KEY(BUSY, 2, Run::refuseOtherKey),
-    NO_TLS(BUSY, 2, run -> run.refuse(false, "dispatch.cluster.tls", Scenario.PLAIN, Scenario.PASSWORD), Scenario.PASSWORD),
+    NO_TLS(
+            BUSY,
+            2,
+            run -> run.refuse(false, "dispatch.cluster.tls", Scenario.PLAIN, Scenario.PASSWORD),
+            Scenario.PASSWORD),
     CAPTURE(BUSY, 2, run -> run.capture(false)),
     CAPTURE_WITHOUT_TLS(BUSY, 2, run -> run.capture(true), Scenario.PLAIN, Scenario.PASSWORD);
 
     private static final String DEFAULT = "--dispatch.cluster.discovery=tcp";
     private static final String PLAIN = "--dispatch.cluster.tls=false";
 
-/** Required without TLS. */
-private static final String PASSWORD = "--dispatch.password=open-sesame-now";
+    /** Required without TLS. */
+    private static final String PASSWORD = "--dispatch.password=open-sesame-now";
 
     /** Whether a scenario mostly waits, or mostly starts processes. */
     enum Pace {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** The turns that the instances of a cluster have reported. Thread-safe. */
 final class Turns {
     /** A turn that was granted before a cut may begin this long after it. Like a running turn, it may be repeated on the other side. */
-    private static final long GRACE_MILLIS = 1_000;
+    static final long GRACE_MILLIS = 1_000;
 
     private final Map<String, List<Attempt>> attempts = new HashMap<>();
     private final Map<Attempt, Long> ends = new HashMap<>();
