@@ -1,5 +1,12 @@
 package dev.dispatch.engine.store;
 
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.Set;
+import dev.dispatch.engine.cluster.Mandate;
+import java.util.function.LongSupplier;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.List;
@@ -11,8 +18,25 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** The real table and statements in an SQLite database in memory, for the simulator. */
 public final class SimulatedTable implements AutoCloseable {
+    public static final String CLUSTER = "simulation";
+
     private final SingleConnectionDataSource source = new SingleConnectionDataSource("jdbc:sqlite::memory:", true);
-    private final WorkerTable table = new WorkerTable(source, Dialect.SQLITE, "memory", "simulation");
+    private final WorkerTable table = new Delayed(() -> {});
+
+    private class Delayed extends WorkerTable {
+        private final Runnable before;
+
+        Delayed(Runnable before) {
+            super(source, Dialect.SQLITE, "memory", CLUSTER);
+            this.before = before;
+        }
+
+        @Override
+        <T> T query(Function<JdbcTemplate, T> statements) {
+            before.run();
+            return super.query(statements);
+        }
+    }
 
     public SimulatedTable() {
         table.open();
@@ -22,25 +46,46 @@ public final class SimulatedTable implements AutoCloseable {
      * The table as one instance sees it.
      *
      * @param before runs before each transaction; it may wait, and throw
+     * @param saved runs after a transaction that has saved workers
      * @param deletesFirst plants a bug: rows of the outbox are deleted before their workers are saved
+     * @param ignoresEpoch plants a bug: a save does not check the epoch of its mandate
      */
-    public StoreTable connect(Runnable before, boolean deletesFirst) {
-        return new WorkerTable(source, Dialect.SQLITE, "memory", "simulation") {
-            @Override
-            <T> T query(Function<JdbcTemplate, T> statements) {
-                before.run();
-                return super.query(statements);
-            }
-
+    public StoreTable connect(
+            Runnable before, Runnable saved, Supplier<Mandate> quorum, boolean deletesFirst, boolean ignoresEpoch) {
+        WorkerTable connected = new Delayed(before) {
             @Override
             public Map<Row, String> save(
                     Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
                 if (deletesFirst) {
                     super.save(Map.of(), receipts);
                 }
-                return super.save(workers, receipts);
+                if (ignoresEpoch) {
+                    release();
+                }
+                Map<Row, String> rejected = super.save(workers, receipts);
+                if (workers.values().stream().anyMatch(some -> !some.isEmpty())) {
+                    saved.run();
+                }
+                return rejected;
             }
         };
+        connected.obey(quorum);
+        return connected;
+    }
+
+    /** The rows of the instances as one of them sees them; {@code now} is the clock of the database. */
+    public InstanceTable instances(Runnable before, LongSupplier now) {
+        return new InstanceTable(new Delayed(before)) {
+            @Override
+            String now() {
+                return String.valueOf(now.getAsLong());
+            }
+        };
+    }
+
+    public Set<UUID> voters() {
+        String voters = String.join("", new JdbcTemplate(source).queryForList("SELECT voters FROM dispatch_cluster", String.class));
+        return voters.isBlank() ? Set.of() : Stream.of(voters.split(" ")).map(UUID::fromString).collect(Collectors.toSet());
     }
 
     public @Nullable WorkerSnapshot row(RosterId roster, String name) {

@@ -1,5 +1,11 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.registry.Rosters;
+import org.jspecify.annotations.Nullable;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
 import dev.dispatch.engine.registry.LocatedWorker;
@@ -21,7 +27,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** One call of the real {@link KindWorkers} at a center. It retries commands as {@code RosterClient} does, but without a time limit. */
+/** One call of the real {@link KindWorkers} and {@link RosterClient} at a center. */
 final class SimulatedClient implements RosterAccess {
     enum Call {
         ENLIST,
@@ -37,47 +43,68 @@ final class SimulatedClient implements RosterAccess {
     private final WorkerSimulation world;
     private final VirtualTime time;
     private final SimulatedInstance center;
+    private final RosterClient client;
     private final Workers<State> workers;
     private int commands;
+    private int underWay;
 
+    /** Of the last command that was answered; see {@link SimulatedCluster#submit}. */
+    private long asOf;
+
+    @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the stub returns them
     SimulatedClient(WorkerSimulation world, SimulatedInstance center) {
         this.world = world;
         this.time = world.time;
         this.center = center;
-        this.workers = new KindWorkers<>(center.kind, this, () -> Instant.ofEpochMilli(time.now()));
+        Function<Object[], ?> submit = call -> call[0] instanceof Integer key
+                ? submit(key, (RosterCommand<?>) call[1])
+                : ask(((Set<Integer>) call[0]).iterator().next(), (RosterQuery<?>) call[1]);
+        this.client = center.client(Stubs.of(Rosters.class, Map.of("areStored", none -> true, "submit", submit)));
+        this.workers = new KindWorkers<>(center.kind, this, center.clock);
     }
 
     /** Makes a call, and tells the invariants what its answer promises. */
     void call(Call call, Role role) {
         String name = role.name();
         world.log("%s calls %s of %s", center, call, name);
-        var promise = world.invariants.called(center.side, name, call);
+        var answered = world.invariants.called(center.side, name, call);
         try {
-            Predicate<WorkerSnapshot> holds = switch (call) {
-                case ENLIST -> anyState(workers.enlist(name, world.workers.first(role)));
-                case UPDATE -> {
-                    Origin updated = world.workers.origin(workers.update(name, world.workers::updated));
-                    yield worker -> world.workers.origin(task(worker).state()).follows(updated);
-                }
-                case RUN -> anyState(role != Role.CRON && workers.run(name)); // it would replace a time of cron
-                case PAUSE -> workers.pause(name) ? worker -> task(worker).paused() : worker -> true;
-                case RESUME -> anyState(workers.resume(name));
-                case TERMINATE -> workers.terminate(name) ? worker -> false : worker -> true;
-                case REVIEW -> {
-                    new ScheduleReview<>(center.kind, this, () -> Instant.ofEpochMilli(time.now()))
-                            .run(Set.of(key(name)), center.process, List.of(center.process));
-                    yield worker -> true;
-                }
-            };
-            promise.accept(holds);
-        } catch (NoSuchElementException | CancellationException e) {
+            Predicate<WorkerSnapshot> holds = make(call, role);
+            world.log("%s has made %s of %s%s", center, call, name, holds == null ? ", without a promise" : "");
+            if (holds != null) {
+                answered.accept(holds, asOf);
+            }
+        } catch (NoSuchElementException | CancellationException | WorkersUnavailableException e) {
             time.requireRunning();
-            promise.accept(worker -> true);
+            world.log("%s fails to make %s of %s: %s", center, call, name, e.getMessage());
         }
+        time.sleepUntil(() -> underWay == 0); // a command that was given up must not overtake the next call
+        world.invariants.callEnded(name);
     }
 
-    private static Predicate<WorkerSnapshot> anyState(boolean unusedAnswer) {
-        return worker -> true;
+    /** Returns what holds for the worker from now on; null if the answer promises nothing. */
+    private @Nullable Predicate<WorkerSnapshot> make(Call call, Role role) {
+        String name = role.name();
+        return switch (call) {
+            case ENLIST -> workers.enlist(name, world.workers.first(center, role)) ? worker -> true : null;
+            case UPDATE -> {
+                Origin updated = world.workers.origin(workers.update(name, world.workers::updated));
+                yield worker -> world.workers.origin(task(worker).state()).follows(updated);
+            }
+            case RUN -> nothing(role != Role.CRON && workers.run(name)); // it would replace a time of cron
+            case PAUSE -> workers.pause(name) ? worker -> task(worker).paused() : null;
+            case RESUME -> nothing(workers.resume(name));
+            case TERMINATE -> workers.terminate(name) ? worker -> false : null;
+            case REVIEW -> {
+                new ScheduleReview<>(center.kind, this, center.clock)
+                        .run(Set.of(key(name)), center.process, List.of(center.process));
+                yield null;
+            }
+        };
+    }
+
+    private static @Nullable Predicate<WorkerSnapshot> nothing(boolean unusedAnswer) {
+        return null;
     }
 
     @Override
@@ -92,8 +119,11 @@ final class SimulatedClient implements RosterAccess {
 
     @Override
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> sent) {
-        Map<Integer, R> answers = new HashMap<>();
-        sent.forEach((key, command) -> send(key, command, answers));
+        center.awaitRunning();
+        if (center.isSuspended()) {
+            throw new CancellationException();
+        }
+        Map<Integer, R> answers = client.execute(sent);
         commands++;
         LockSupport.unpark(Thread.currentThread()); // an update pauses in virtual time instead, before its next query
         return answers;
@@ -104,30 +134,18 @@ final class SimulatedClient implements RosterAccess {
         if (commands > 0) {
             time.sleep(Math.min(200, 1 << Math.min(8, commands)));
         }
-        Map<Integer, R> answers = new HashMap<>();
-        keys.forEach(key -> send(key, query, answers));
-        return answers;
+        center.awaitRunning();
+        return client.query(keys, query);
     }
 
-    private <R> void send(int key, RosterCommand<R> command, Map<Integer, R> answers) {
-        while (answers.get(key) == null) {
-            if (!center.isAlive || center.isStopped || center.unmerged > 0) {
-                throw new CancellationException();
-            }
-            time.await(done -> world.cluster.submit(
-                    center,
-                    key,
-                    partition -> command,
-                    answer -> {
-                        if (answer == null) {
-                            time.after(100, done); // not loaded yet
-                        } else {
-                            answers.put(key, answer);
-                            done.run();
-                        }
-                    },
-                    done));
-        }
+    private CompletableFuture<Map<Integer, ?>> ask(int key, RosterQuery<?> query) {
+        return submit(key, query).thenApply(answer -> answer == null ? Map.of() : Map.of(key, answer));
+    }
+
+    private CompletableFuture<?> submit(int key, RosterCommand<?> command) {
+        underWay++;
+        return center.submit(key, command, at -> asOf = command instanceof RosterQuery ? asOf : at)
+                .whenComplete((answer, failure) -> underWay--);
     }
 
     @Override

@@ -1,5 +1,15 @@
 package dev.dispatch.engine.turn;
 
+import java.util.stream.Stream;
+import java.util.LinkedHashMap;
+import java.util.function.Supplier;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.Iterator;
+import dev.dispatch.engine.quorum.Peers.Peer;
+import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
+import java.util.function.ObjLongConsumer;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MergeRoster;
@@ -28,17 +38,39 @@ final class SimulatedCluster {
     private static final int TELL_MILLIS = 1_500;
 
     /** A change that the backup does not have yet. */
-    private record Change(EntryProcessor<Integer, Roster, ?> command, Runnable replicated, Runnable lost) {}
+    private record Change(
+            SimulatedInstance sender, EntryProcessor<Integer, Roster, ?> command, Runnable replicated, Runnable lost) {}
 
-    /** The replicas of a roster, which are empty until it is loaded. */
+    /** A copy on its way from a center that has rejoined. */
+    record Merge(SimulatedInstance from, int key, Roster roster) {}
+
+    /** {@link LoadRoster} with a copy for each replica. */
+    record Load(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
+        @Override
+        public Boolean process(Map.Entry<Integer, Roster> replica) {
+            return new LoadRoster(Objects.requireNonNull(copy(loaded))).process(replica);
+        }
+    }
+
+    /** The replicas of a roster on one side, which are empty until it is loaded. */
     static final class Partition {
         final int key;
         final Map.Entry<Integer, @Nullable Roster> owner;
+
+        /** What is committed, also while there is no {@link #keeper}. */
         final Map.Entry<Integer, @Nullable Roster> backup;
+
         final Queue<Change> unreplicated = new ArrayDeque<>();
 
         @Nullable
         SimulatedInstance home;
+
+        /** Holds the backup. Without one, the owner acknowledges alone. */
+        @Nullable
+        SimulatedInstance keeper;
+
+        /** The workers when the last copy was lost. */
+        Map<String, WorkerSnapshot> remains = Map.of();
 
         Partition(int key) {
             this.key = key;
@@ -46,57 +78,92 @@ final class SimulatedCluster {
             this.backup = new SimpleEntry<>(key, null);
         }
 
-        boolean responds() {
-            return home != null && home.responds();
+        boolean isLoaded() {
+            Roster roster = backup.getValue();
+            return roster != null && !roster.isStale();
         }
 
-        /** The workers as no single crash can undo them. */
         Map<String, WorkerSnapshot> committed() {
             return workers(backup.getValue());
+        }
+
+        private void failUnreplicated() {
+            unreplicated.forEach(change -> change.lost().run());
+            unreplicated.clear();
         }
     }
 
     /** The whole cluster, or one side of a split. */
     static final class Side {
+        /** Those that live here. */
         final List<SimulatedInstance> centers = new ArrayList<>();
+
+        /** The members, with those whose loss this side has yet to notice. */
+        final List<SimulatedInstance> view = new ArrayList<>();
+
         final List<Partition> partitions;
 
         /** The turns that this side has committed, and the workers that it has removed. */
         final Set<String> history = new HashSet<>();
 
         Set<UUID> processes = Set.of();
+        Map<UUID, Peer> peers = Map.of();
         boolean isOutnumbered;
-        boolean isStalled;
+
+        /** True from a split until the view first shrinks. Only rosters with all their copies here can commit meanwhile. */
+        boolean isUnaware;
+
+        /** Whether another side has taken over while this one acted without the database. */
+        boolean isOusted;
+
+        boolean hasDatabase = true;
         long noticedAt;
 
         Side(int rosters) {
             partitions = IntStream.range(0, rosters).mapToObj(Partition::new).toList();
         }
 
-        /** Whether a home may not have told its rosters yet which side they are on. */
-        boolean isInDoubt(long now) {
-            return isStalled
-                    || centers.stream()
-                            .anyMatch(center -> !center.isAlive
-                                    || center.isStopped
-                                    || now - Math.max(noticedAt, center.frozenUntil) < TELL_MILLIS);
+        boolean has(@Nullable SimulatedInstance center) {
+            return center != null && centers.contains(center);
         }
 
-        void noticeMembers(long now) {
+        boolean reaches(@Nullable SimulatedInstance center) {
+            return center != null && has(center) && center.isAwake();
+        }
+
+        boolean isSettled() {
+            return view.size() == centers.size();
+        }
+
+        /** Whether a home may not have told its rosters yet which side they are on. */
+        boolean isInDoubt(long now) {
+            return !isSettled()
+                    || centers.stream()
+                            .anyMatch(center ->
+                                    center.isStopped || now - Math.max(noticedAt, center.frozenUntil) < TELL_MILLIS);
+        }
+
+        private void noticeMembers(long now) {
             noticedAt = now;
-            processes = centers.stream().map(center -> center.process).collect(Collectors.toSet());
+            processes = view.stream().map(center -> center.process).collect(Collectors.toSet());
+            peers = new LinkedHashMap<>();
+            view.forEach(center -> peers.put(center.id, new Peer(center.process, true)));
         }
     }
 
-    final Side main;
+    final List<Side> sides = new ArrayList<>();
 
-    @Nullable
-    Side smaller;
+    final List<Merge> merging = new ArrayList<>();
+
+    long splitAt;
 
     /** When the last merge arrived; {@link Roster#NEVER} from a split until then. */
     long dividedUntil;
 
-    int crashes;
+    long crashedAt;
+
+    /** How many centers have yet to start in the place of crashed ones. */
+    int restarts;
 
     private final WorkerSimulation world;
     private final VirtualTime time;
@@ -104,7 +171,7 @@ final class SimulatedCluster {
     SimulatedCluster(WorkerSimulation world, int rosters) {
         this.world = world;
         this.time = world.time;
-        this.main = new Side(rosters);
+        sides.add(new Side(rosters));
     }
 
     static @Nullable Roster copy(@Nullable Roster roster) {
@@ -121,46 +188,69 @@ final class SimulatedCluster {
         return workers;
     }
 
-    List<SimulatedInstance> active() {
-        List<SimulatedInstance> all = new ArrayList<>(main.centers);
-        all.addAll(smaller == null ? List.of() : smaller.centers);
-        all.removeIf(center -> !center.responds() || center.isLeaving);
-        return all;
+    /** The whole cluster. In a split without a quorum, the larger side. */
+    Side main() {
+        return sides.get(0);
     }
 
-    /** Sends a command, and answers when the backup has it. A command that fails may have been executed. */
+    List<SimulatedInstance> active() {
+        return sides.stream()
+                .flatMap(side -> side.centers.stream())
+                .filter(center -> center.responds() && !center.isLeaving)
+                .toList();
+    }
+
+    /**
+     * Sends a command, and answers when the backup has it. A command that fails may have been executed.
+     *
+     * @param answered also gets the latest time at which no other side can have gone on
+     */
     <R extends @Nullable Object> void submit(
             SimulatedInstance sender,
             int key,
             Function<Partition, EntryProcessor<Integer, Roster, R>> command,
-            Consumer<R> answered,
+            ObjLongConsumer<R> answered,
             Runnable failed) {
         Consumer<Runnable> reply = answer -> time.after(world.latency(), () -> time.when(sender::isAwake, answer));
         Runnable lost = () -> reply.accept(failed);
+        Runnable arrive = () -> {
+            if (!sender.isAlive || world.losesMessage()) {
+                lost.run();
+                return;
+            }
+            Partition partition = sender.side.partitions.get(key);
+            EntryProcessor<Integer, Roster, R> processor = command.apply(partition);
+            R answer = processor.process(partition.owner);
+            Runnable done = world.losesMessage()
+                    ? lost
+                    : () -> {
+                        long asOf = sender.side.isUnaware || sender.side.isOusted ? splitAt : time.now();
+                        reply.accept(() -> answered.accept(answer, asOf));
+                    };
+            if (processor instanceof ReadOnly) {
+                done.run();
+            } else {
+                partition.unreplicated.add(new Change(sender, processor.getBackupProcessor(), done, lost));
+                replicateSoon(sender.side, partition);
+            }
+        };
+        time.after(world.latency(), () -> time.when(() -> !sender.isAlive || responds(sender.side, key), arrive));
+    }
+
+    private boolean responds(Side side, int key) {
+        return side.reaches(side.partitions.get(key).home) && (world.hasQuorum || !side.isUnaware);
+    }
+
+    private static boolean canReplicate(Side side, Partition partition) {
+        return partition.keeper == null || side.reaches(partition.keeper);
+    }
+
+    private void replicateSoon(Side side, Partition partition) {
         time.after(
                 world.latency(),
                 () -> time.when(
-                        () -> !sender.isAlive
-                                || (!sender.side.isStalled
-                                        && sender.side.partitions.get(key).responds()),
-                        () -> {
-                            if (!sender.isAlive || world.losesMessage()) {
-                                lost.run();
-                                return;
-                            }
-                            Side side = sender.side;
-                            Partition partition = side.partitions.get(key);
-                            EntryProcessor<Integer, Roster, R> processor = command.apply(partition);
-                            R answer = processor.process(partition.owner);
-                            Runnable done =
-                                    world.losesMessage() ? lost : () -> reply.accept(() -> answered.accept(answer));
-                            if (processor instanceof ReadOnly) {
-                                done.run();
-                            } else {
-                                partition.unreplicated.add(new Change(processor.getBackupProcessor(), done, lost));
-                                time.after(world.latency(), () -> replicate(side, partition));
-                            }
-                        }));
+                        () -> partition.unreplicated.isEmpty() || canReplicate(side, partition),
+                        () -> replicate(side, partition)));
     }
 
     private void replicate(Side side, Partition partition) {
@@ -168,168 +258,275 @@ final class SimulatedCluster {
             Change change = partition.unreplicated.remove();
             Roster before = partition.backup.getValue();
             Map<String, WorkerSnapshot> workers = partition.committed();
+            if (change.command() instanceof Load && !partition.isLoaded()) {
+                world.invariants.loads(side, partition);
+            }
             change.command().process(partition.backup);
-            if (before != null && change.command() instanceof MergeRoster merge) {
-                world.invariants.merged(partition, before, merge.other());
-            } else if (before != null) {
+            if (change.command() instanceof MergeRoster merge) {
+                world.invariants.merged(side, partition, before, merge.other());
+            } else if (!(change.command() instanceof Load)) {
                 world.invariants.changed(side, workers, partition.committed());
             }
-            change.replicated().run();
+            (change.sender().side == side ? change.replicated() : change.lost()).run();
         }
     }
 
     void join(Side side) {
         SimulatedInstance center = new SimulatedInstance(world, side);
-        world.log("%s joins", center);
-        side.centers.add(center);
-        side.noticeMembers(time.now());
-        side.partitions.stream().filter(each -> each.home == null).forEach(each -> each.home = center);
-        world.store.start(center);
+        world.log("%s joins %s", center, side.view);
+        admit(side, List.of(center));
+        center.start();
     }
 
-    /** Moves a roster, if both centers are up. */
+    private void admit(Side side, List<SimulatedInstance> centers) {
+        side.centers.addAll(centers);
+        side.view.addAll(centers);
+        repair(side);
+    }
+
+    /** Publishes the view. Rosters get a home at once, and a backup within a second. */
+    private void repair(Side side) {
+        side.noticeMembers(time.now());
+        for (Partition partition : side.partitions) {
+            if (partition.home == null && !side.centers.isEmpty()) {
+                partition.home = world.any(side.centers);
+            }
+            time.after(
+                    world.random.nextInt(1_000),
+                    () -> time.when(
+                            () -> !sides.contains(side)
+                                    || side.centers.isEmpty()
+                                    || (side.isSettled() && side.reaches(partition.home)),
+                            () -> keep(side, partition)));
+        }
+    }
+
+    private void keep(Side side, Partition partition) {
+        List<SimulatedInstance> others = new ArrayList<>(side.centers);
+        others.remove(partition.home);
+        if (partition.keeper == null && !others.isEmpty()) {
+            partition.keeper = world.any(others);
+        }
+    }
+
+    /** Moves a roster, if the centers are up. */
     void move(Partition partition, SimulatedInstance to) {
-        if (partition.responds() && to.responds() && !to.side.isStalled && time.now() - to.startedAt > 1_000) {
+        Side side = to.side;
+        if (side.reaches(partition.home)
+                && canReplicate(side, partition)
+                && !side.isUnaware
+                && time.now() - to.startedAt > 1_000) {
             world.log("roster %d moves to %s", partition.key, to);
-            replicate(to.side, partition);
+            replicate(side, partition);
+            partition.keeper = partition.keeper == to ? partition.home : partition.keeper;
             partition.home = to;
         }
     }
 
-    /** Kills a center. When the others notice it, backups take over, and a new center joins. */
+    /** Kills a center. When the others notice it, backups take over. A new center joins before or after that. */
     void crash(SimulatedInstance center) {
+        Side side = center.side;
         kill(center);
         time.after(
                 world.random.nextInt(DETECTION_MILLIS),
-                () -> time.when(() -> !center.side.isStalled, () -> {
-                    if (center.side.centers.contains(center)) {
-                        join(center.side);
-                        remove(center);
-                    }
+                () -> time.when(() -> !side.isUnaware || !sides.contains(side), () -> drop(side, center)));
+        restart(side);
+    }
+
+    /** Has a new center join a side, once that is possible. */
+ void restart(Side former) {
+        restarts++;
+        Supplier<Side> side = () -> sides.contains(former) ? former : main();
+        time.after(
+                world.random.nextInt(DETECTION_MILLIS),
+                () -> time.when(() -> side.get().hasDatabase && !side.get().isUnaware, () -> {
+                    restarts--;
+                    join(side.get());
                 }));
     }
 
     private void kill(SimulatedInstance center) {
         world.log("%s crashes", center);
-        crashes++;
-        center.isAlive = false;
+        crashedAt = time.now();
         for (int key : center.own()) {
             Partition partition = center.side.partitions.get(key);
-            partition.unreplicated.forEach(change -> change.lost().run());
-            partition.unreplicated.clear();
+            partition.failUnreplicated();
             partition.owner.setValue(copy(partition.backup.getValue()));
         }
+        end(center);
     }
 
-    void crashAll() {
-        List.copyOf(main.centers).forEach(center -> {
-            kill(center);
-            remove(center);
-        });
+    private void end(SimulatedInstance center) {
+        Side side = center.side;
+        center.isAlive = false;
+        side.centers.remove(center);
+        for (Partition partition : side.partitions) {
+            if (!hasCopy(side, partition) && partition.backup.getValue() != null) {
+                partition.remains = partition.committed();
+                partition.owner.setValue(null);
+                partition.backup.setValue(null);
+                world.invariants.lostCopy(partition.key); } }
+ List<Merge> lost = merging.stream().filter(merge -> world.hasQuorum && merge.from() == center).toList();
+ merging.removeAll(lost);
+ lost.forEach(merge -> world.invariants.lostCopy(merge.key()));
     }
 
-    /** Hands the rosters of a center over, and ends it. */
-    void leave(SimulatedInstance center) {
-        time.sleepUntil(() -> !center.side.isStalled && center.isAwake());
-        if (center.isAlive) {
-            world.log("%s leaves", center);
-            center.own().forEach(key -> replicate(center.side, center.side.partitions.get(key)));
-            center.isAlive = false;
-            remove(center);
+    /** Without a quorum, a side keeps all rosters. A side that loaded one would undo changes, which the released rule allows. */
+    private boolean hasCopy(Side side, Partition partition) {
+        return world.hasQuorum
+                ? side.has(partition.home) || side.has(partition.keeper)
+                : !side.centers.isEmpty() || sides.size() > 1;
+    }
+
+    /** Kills all centers of a side, for good. */
+    void crashAll(Side side) {
+        List<SimulatedInstance> centers = List.copyOf(side.centers);
+        centers.forEach(this::kill);
+        List.copyOf(side.view).forEach(center -> drop(side, center));
+        if (sides.size() > 1) {
+            sides.remove(side);
+            
         }
     }
 
-    private void remove(SimulatedInstance center) {
-        Side side = center.side;
-        side.centers.remove(center);
-        side.noticeMembers(time.now());
-        center.own()
-                .forEach(
-                        key -> side.partitions.get(key).home = side.centers.isEmpty() ? null : world.any(side.centers));
+    /** Hands the copies of a center over, and ends it. */
+    void leave(SimulatedInstance center) {
+        time.sleepUntil(() -> !center.isAlive || (center.side.isSettled() && center.isAwake()));
+        if (center.isAlive) {
+            world.log("%s leaves", center);
+            Side side = center.side;
+            List<SimulatedInstance> others = new ArrayList<>(side.centers);
+            others.remove(center);
+            for (Partition partition : side.partitions) {
+                if (partition.home == center || partition.keeper == center) {
+                    replicate(side, partition);
+                    Collections.rotate(others, world.random.nextInt(5));
+                    Iterator<SimulatedInstance> heirs = others.stream()
+                            .sorted(Comparator.comparing(other -> other != partition.home))
+                            .iterator();
+                    partition.home = heirs.hasNext() ? heirs.next() : null;
+                    partition.keeper = heirs.hasNext() ? heirs.next() : null;
+                }
+            }
+            end(center);
+            drop(side, center);
+        }
+    }
+
+    /** A side notices the loss of a member. An owner then acknowledges what has waited for a backup there. */
+    private void drop(Side side, SimulatedInstance lost) {
+        if (!sides.contains(side) || side.has(lost) || !side.view.remove(lost)) {
+            return;
+        }
+        world.log("%s lose %s", side.centers, lost);
+        side.isUnaware = false;
+        for (Partition partition : side.partitions) {
+            if (partition.home == lost || partition.keeper == lost) {
+                partition.home = partition.home == lost ? partition.keeper : partition.home;
+                partition.keeper = null;
+            }
+        }
+        repair(side);
+        side.centers.forEach(center -> center.lost(lost));
+        side.partitions.stream().filter(each -> each.keeper == null).forEach(each -> replicate(side, each));
     }
 
     /** Starts centers after all have ended. They load the rosters from the store. */
     void coldStart(int centers) {
         world.log("cold start");
-        for (Partition partition : main.partitions) {
-            partition.owner.setValue(null);
-            partition.backup.setValue(null);
-        }
-        IntStream.range(0, centers).forEach(center -> join(main));
-        main.partitions.forEach(partition -> partition.home = world.any(main.centers));
+        IntStream.range(0, centers).forEach(center -> join(main()));
+        main().partitions.forEach(partition -> partition.home = world.any(main().centers));
     }
 
-    /** Cuts centers off, and blocks until both sides have noticed. Each side has a replica of each roster. */
-    void split(List<SimulatedInstance> cutOff) {
-        world.log("%s are cut off", cutOff);
-        Side side = new Side(main.partitions.size());
-        side.history.addAll(main.history);
-        side.processes = main.processes;
-        side.isOutnumbered = true;
-        smaller = side;
-        dividedUntil = Roster.NEVER;
-        main.centers.removeAll(cutOff);
-        side.centers.addAll(cutOff);
-        cutOff.forEach(center -> center.side = side);
+    /** Cuts the centers into groups. In the place of an empty group, a new center starts, and finds no other. */
+    void split(List<List<SimulatedInstance>> groups) {
+        world.log("split into %s", groups);
         world.invariants.split();
-        for (Partition larger : main.partitions) {
-            Partition other = side.partitions.get(larger.key);
-            other.owner.setValue(copy(larger.backup.getValue()));
-            other.backup.setValue(copy(larger.backup.getValue()));
-            if (cutOff.contains(larger.home)) {
-                other.home = larger.home;
-                other.owner.setValue(larger.owner.setValue(other.owner.getValue()));
-                other.unreplicated.addAll(larger.unreplicated);
-                larger.unreplicated.clear();
-                larger.home = world.any(main.centers);
-                replicate(side, other);
+        splitAt = time.now();
+        dividedUntil = Roster.NEVER;
+        Side whole = sides.remove(0);
+        for (List<SimulatedInstance> group : groups) {
+            Side side = new Side(whole.partitions.size());
+            sides.add(side);
+            if (group.isEmpty()) {
+                restart(side);
             } else {
-                other.home = world.any(cutOff);
+                side.centers.addAll(group);
+                group.forEach(center -> center.side = side);
+                inherit(side, whole);
             }
         }
-        main.isStalled = true;
-        side.isStalled = true;
-        time.sleep(DETECTION_MILLIS);
-        for (Side each : List.of(main, side)) {
-            each.isStalled = false;
-            each.noticeMembers(time.now());
+    }
+
+    private void inherit(Side side, Side whole) {
+        side.history.addAll(whole.history);
+        side.view.addAll(whole.view);
+        side.processes = whole.processes;
+        side.peers = whole.peers;
+        side.isUnaware = !side.isSettled();
+        side.isOutnumbered = 2 * side.centers.size() < side.view.size();
+        for (Partition before : whole.partitions) {
+            Partition partition = side.partitions.get(before.key);
+            partition.home = before.home;
+            partition.keeper = before.keeper;
+            if (!world.hasQuorum || hasCopy(side, partition)) {
+                partition.owner.setValue(copy((side.has(before.home) ? before.owner : before.backup).getValue()));
+                partition.backup.setValue(copy(before.backup.getValue()));
+            }
+            if (side.has(before.home)) {
+                partition.unreplicated.addAll(before.unreplicated);
+                before.unreplicated.clear();
+                replicateSoon(side, partition);
+            }
+        }
+        int millis = world.hasQuorum ? world.random.nextInt(2 * DETECTION_MILLIS) : DETECTION_MILLIS;
+        for (SimulatedInstance member : side.view) {
+            time.after(
+                    millis + (world.hasQuorum ? world.random.nextInt(DETECTION_MILLIS) : 0),
+                    () -> time.when(
+                            () -> side.centers.stream().allMatch(SimulatedInstance::isAwake),
+                            () -> drop(side, member)));
         }
     }
 
-    /** The smaller side rejoins. Blocks until each of its rosters is merged, in any order, and some twice. */
-    void heal(Side side) {
-        time.sleepUntil(() -> side.centers.stream().allMatch(SimulatedInstance::responds));
-        world.log("%s rejoin", side.centers);
+    /** One side is reset, and joins another. Blocks until each of its rosters is merged, in any order, and some twice. */
+    void merge(Side side, Side into) {
+        time.sleepUntil(() -> Stream.of(side, into).allMatch(each -> each.isSettled() && !each.isOusted)
+                && side.centers.stream().allMatch(SimulatedInstance::responds));
+        world.log("%s rejoin %s", side.centers, into.centers);
         side.partitions.forEach(partition -> replicate(side, partition));
-        world.invariants.rejoined(side);
-        smaller = null;
+        world.invariants.rejoined(side, into);
+        sides.remove(side);
         for (SimulatedInstance center : side.centers) {
-            center.side = main;
+            center.side = into;
             center.id = world.newId();
+            center.merges++;
             center.suspendedUntil = Math.min(center.suspendedUntil, time.now() + 100);
         }
-        main.centers.addAll(side.centers);
-        main.noticeMembers(time.now());
+        into.isOutnumbered = false;
+        admit(into, side.centers);
         for (Partition partition : side.partitions) {
             Roster roster = partition.backup.getValue();
             SimulatedInstance home = partition.home;
             for (int copies = world.random.nextInt(1, 3); copies > 0 && roster != null && home != null; copies--) {
-                home.unmerged++;
-                time.after(world.random.nextInt(1_500), () -> merge(home, partition.key, roster));
+                Merge merge = new Merge(home, partition.key, roster); merging.add(merge);
+                time.after(world.random.nextInt(1_500), () -> send(merge));
             }
         }
-        time.sleepUntil(() -> side.centers.stream().allMatch(center -> center.unmerged == 0));
-        dividedUntil = time.now();
+        time.sleepUntil(merging::isEmpty);
     }
 
-    /** The copy arrives even if its center ends first. Else it would be lost, with all changes of its side. */
-    private void merge(SimulatedInstance from, int key, Roster roster) {
-        SimulatedInstance sender = from.isAlive ? from : world.any(main.centers);
-        submit(
-                sender,
-                key,
-                partition -> new MergeRoster(roster),
-                done -> from.unmerged--,
-                () -> merge(from, key, roster));
+    /** With a quorum, the copy ends with its center. Without one, it arrives all the same. */
+    private void send(Merge merge) {
+        if (merge.from().isAlive || (!world.hasQuorum && !main().centers.isEmpty())) {
+            submit(
+                    merge.from().isAlive ? merge.from() : world.any(main().centers),
+                    merge.key(),
+                    partition -> new MergeRoster(merge.roster()),
+                    (done, asOf) -> merging.remove(merge),
+                    () -> send(merge));
+        } else {
+            merging.remove(merge);
+        }
     }
 }

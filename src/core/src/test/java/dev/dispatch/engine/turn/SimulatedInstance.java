@@ -1,5 +1,12 @@
 package dev.dispatch.engine.turn;
 
+import com.hazelcast.map.EntryProcessor;
+import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+import java.util.function.LongConsumer;
+import com.hazelcast.core.IndeterminateOperationStateException;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.cluster.Mandate;
@@ -33,6 +40,7 @@ import java.util.concurrent.TimeoutException;
 /** A process with a real {@link TurnLoop}. It stops as {@link KindRunner} does. */
 final class SimulatedInstance {
     private static final DispatchProperties DEFAULTS = TestSettings.of();
+    private static final DispatchProperties STORED = TestSettings.of("dispatch.store.acknowledge=stored", "dispatch.store.file=unused");
 
     private static final long DRAIN_MILLIS = 10_000;
     private static final long INTERRUPTION_MILLIS = 2_000;
@@ -41,10 +49,18 @@ final class SimulatedInstance {
     final WorkerKind<State> kind;
     final long startedAt;
 
+    /** Seconds ahead or behind, in some schedules. */
+    final InstantSource clock;
+
     /** A new one after a merge. */
     UUID id;
 
     Side side;
+
+    /** Null in a schedule without a quorum. */
+    @Nullable
+    SimulatedQuorum quorum;
+
     boolean isAlive = true;
     boolean isLeaving;
     boolean hasDrained;
@@ -52,13 +68,16 @@ final class SimulatedInstance {
     long frozenUntil;
     long suspendedUntil;
 
-    /** How many of its rosters it has yet to merge. */
-    int unmerged;
+    /** How often it has rejoined another side. */
+    int merges;
 
     private final WorkerSimulation world;
     private final VirtualTime time;
     private final TurnLoop<State> loop;
-    private long stepAt = Roster.NEVER;
+    private final SimulatedThread stepping;
+
+    /** By token, as {@link SimulatedCluster#submit} tells it. */
+    private final Map<Long, Long> handedOutAt = new HashMap<>();
 
     SimulatedInstance(WorkerSimulation world, Side side) {
         this.world = world;
@@ -67,15 +86,24 @@ final class SimulatedInstance {
         this.startedAt = time.now();
         this.process = world.newId();
         this.id = world.newId();
+        int skew = world.random.nextInt(world.skewMillis + 1) - world.skewMillis / 2;
+        this.clock = () -> Instant.ofEpochMilli(time.now() + skew);
         this.kind = world.workers.kind(this);
+        this.stepping = new SimulatedThread(time, this, this::step);
+        Rosters rosters = Stubs.of(
+                Rosters.class,
+                Map.of(
+                        "own", none -> own(),
+                        "sweep", none -> sweep(),
+                        "exchange", call -> exchange((Integer) call[0], (WorkerRoster.Exchange) call[1])));
         this.loop = new TurnLoop<>(
                 kind,
-                client(),
-                () -> time.now() < suspendedUntil,
-                () -> Instant.ofEpochMilli(time.now()),
+                client(rosters),
+                this::isSuspended,
+                clock,
                 thread -> after(world.random.nextInt(3), () -> {
                     thread.run();
-                    stepIn(0);
+                    stepping.wake();
                 }),
                 List.of(),
                 null,
@@ -85,48 +113,89 @@ final class SimulatedInstance {
                         time.fail(failure);
                     }
                 });
-        loop.takeTurns();
-        stepIn(0);
     }
 
-    private RosterClient client() {
+    /** Expected when it is a member. */
+    void start() {
+        quorum = world.hasQuorum ? new SimulatedQuorum(world, this) : null;
+        world.store.start(this);
+        loop.takeTurns();
+        stepping.wake();
+    }
+
+    private long step() {
+        return isStopped ? DRAIN_MILLIS : loop.step();
+    }
+
+    /** A frozen instance is not asked, as it would notice the freeze too late. */
+    Mandate mandate() {
+        return quorum == null ? Mandate.ALWAYS : responds() ? quorum.mandate() : Mandate.PENDING;
+    }
+
+    void lost(SimulatedInstance other) {
+        if (quorum != null) {
+            quorum.lost(other);
+        }
+    }
+
+    boolean isSuspended() {
+        return time.now() < suspendedUntil;
+    }
+
+    boolean isMerging() {
+        return world.cluster.merging.stream().anyMatch(merge -> merge.from() == this);
+    }
+
+    RosterClient client(Rosters rosters) {
         LocalInstance self = Stubs.of(LocalInstance.class, Map.of("id", none -> id, "city", none -> ""));
         Instances centers = Stubs.of(
                 Instances.class,
                 Map.of(
-                        "self",
-                        none -> self,
-                        "process",
-                        none -> process,
-                        "processes",
-                        none -> side.processes,
-                        "isOutnumbered",
-                        none -> side.isOutnumbered,
-                        "mandate",
-                        none -> Mandate.ALWAYS,
-                        "areEnough",
-                        none -> true));
-        Rosters rosters = Stubs.of(
-                Rosters.class,
-                Map.of(
-                        "own", none -> own(),
-                        "sweep", none -> sweep(),
-                        "exchange", call -> exchange((Integer) call[0], (WorkerRoster.Exchange) call[1])));
-        RosterMerges merges = Stubs.of(RosterMerges.class, Map.of("inProgress", none -> unmerged > 0));
-        return new RosterClient(rosters, centers, merges, DEFAULTS);
+                        "self", none -> self,
+                        "process", none -> process,
+                        "processes", none -> side.processes,
+                        "isOutnumbered", none -> side.isOutnumbered && !side.isUnaware,
+                        "mandate", none -> mandate(),
+                        "areEnough", none -> true));
+        return new RosterClient(
+                rosters,
+                centers,
+                Stubs.of(RosterMerges.class, Map.of("inProgress", none -> isMerging(), "started", none -> merges)),
+                world.acknowledgesStored ? STORED : DEFAULTS,
+                time::nanos,
+                nanos -> {
+                    time.sleep(5 * TimeUnit.NANOSECONDS.toMillis(nanos)); // each retry takes real time
+                    awaitRunning();
+                });
     }
 
     /** Its kind, for the relay of the outbox. */
     OutboxRelay.Kind relayed(Rosters rosters) {
-        RosterClient client = client();
-        return new RelayedKind<>(
-                new KindWorkers<>(kind, client, () -> Instant.ofEpochMilli(time.now())),
-                new RosterClient(rosters, client.instances(), client.merges(), DEFAULTS),
-                () -> time.now() < suspendedUntil,
-                key -> {
-                    loop.wake(key);
-                    stepIn(0);
-                });
+        RosterClient client = client(rosters);
+        return new RelayedKind<>(new KindWorkers<>(kind, client, clock), client, this::isSuspended, key -> {
+            loop.wake(key);
+            stepping.wake();
+        });
+    }
+
+    /** See {@link SimulatedCluster#submit}. */
+    <R extends @Nullable Object> CompletableFuture<R> submit(
+            int key, EntryProcessor<Integer, Roster, R> command, LongConsumer answered) {
+        CompletableFuture<R> answer = new SimulatedAnswer<>(time, this);
+        world.cluster.submit(
+                this,
+                key,
+                partition -> command,
+                (result, asOf) -> {
+                    answered.accept(asOf);
+                    answer.complete(result);
+                },
+                () -> answer.completeExceptionally(new IndeterminateOperationStateException("Lost")));
+        return answer;
+    }
+
+    long handedOutAt(RunningTurn<?> turn) {
+        return Objects.requireNonNull(handedOutAt.get(turn.token()));
     }
 
     /** The keys of the rosters that live here. */
@@ -155,28 +224,17 @@ final class SimulatedInstance {
                             new HandOut(new ExchangeTurns(partition.home == this ? sent : sent.fromElsewhere(), false));
                     return received[0];
                 },
-                revoked -> {
-                    answer.complete(received[0].answer(revoked));
-                    stepIn(0);
+                (revoked, asOf) -> {
+ WorkerRoster.Answer given = received[0].answer(revoked);
+ given.due().forEach(worker -> handedOutAt.put(WorkerInvariants.attempt(worker).token(), asOf));
+ answer.complete(given);
+                    stepping.wake();
                 },
                 () -> {
                     answer.completeExceptionally(new TimeoutException());
-                    stepIn(0);
+                    stepping.wake();
                 });
         return answer;
-    }
-
-    private void stepIn(long millis) {
-        long at = time.now() + millis;
-        if (at < stepAt) {
-            stepAt = at;
-            after(millis, () -> {
-                if (stepAt == at && !isStopped) {
-                    stepAt = Roster.NEVER;
-                    stepIn(loop.step());
-                }
-            });
-        }
     }
 
     boolean isAwake() {
@@ -185,6 +243,14 @@ final class SimulatedInstance {
 
     boolean responds() {
         return isAlive && isAwake();
+    }
+
+    /** Blocks a caller during a freeze, and throws a {@link CancellationException} if this instance has stopped. */
+    void awaitRunning() {
+        time.sleepUntil(this::isAwake);
+        if (!isAlive || isStopped) {
+            throw new CancellationException();
+        }
     }
 
     /** Runs an action in this process: later if it is frozen, and never if it has ended. */
@@ -211,12 +277,13 @@ final class SimulatedInstance {
         hasDrained = isAlive && loop.haveTurnsEnded();
         world.invariants.stopped(this);
         world.store.flush(this);
+ if (quorum != null && isAlive) { quorum.stop(); }
         time.sleep(world.random.nextInt(300));
         world.cluster.leave(this);
     }
 
     private boolean awaitDrained(long millis) {
-        stepIn(0);
+        stepping.wake();
         long end = time.now() + millis;
         time.sleepUntil(() -> isAwake() && (loop.haveTurnsEnded() || time.now() >= end || !isAlive));
         return loop.haveTurnsEnded();

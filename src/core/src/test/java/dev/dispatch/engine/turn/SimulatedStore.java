@@ -1,5 +1,8 @@
 package dev.dispatch.engine.turn;
 
+import java.util.function.LongSupplier;
+import dev.dispatch.engine.store.InstanceTable;
+import com.hazelcast.core.IndeterminateOperationStateException;
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
 import com.hazelcast.core.ReadOnly;
@@ -44,6 +47,7 @@ final class SimulatedStore implements AutoCloseable {
     static final String KIND = "simulated";
     private static final String AWAY = "The simulated store is away";
     private static final long FLUSH_MILLIS = 15_000;
+ private static final long TIMEOUT_MILLIS = 5_000;
 
     /** Longer than in the product, because each step takes real time. */
     private static final long MIN_PAUSE_MILLIS = 100;
@@ -74,22 +78,23 @@ final class SimulatedStore implements AutoCloseable {
     void start(SimulatedInstance instance) {
         StoreStatus status = new StoreStatus(Meters.NONE);
         ErrorHandler failures = failure -> {
-            if (!(failure.getCause() instanceof TimeoutException)) {
+            if (!(failure.getCause() instanceof TimeoutException || failure.getCause() instanceof IndeterminateOperationStateException)) {
                 time.fail(failure);
             }
         };
         StoreTable connected =
-                table.connect(() -> delay(instance), world.planted == WorkerSimulation.Bug.DELETE_BEFORE_SAVE);
+                table.connect(() -> delay(instance), () -> world.invariants.mandates.saved(instance), instance::mandate,
+ world.planted == WorkerSimulation.Bug.DELETE_BEFORE_SAVE, world.planted == WorkerSimulation.Bug.SAVE_WITHOUT_EPOCH);
         StoreLoop loop = new StoreLoop(
                 connected,
                 status,
                 failures,
-                () -> Instant.ofEpochMilli(time.now()),
-                () -> TimeUnit.MILLISECONDS.toNanos(time.now()));
+                instance.clock,
+                time::nanos);
         Rosters rosters = rosters(instance);
-        loop.serve(Map.of(KIND, rosters), world.settings.awaitStore());
+        loop.serve(Map.of(KIND, rosters), world.settings.awaitStore() || world.acknowledgesStored);
         loop.relay(new OutboxRelay(
-                connected.database(), Map.of(KIND, instance.relayed(rosters)), () -> Instant.ofEpochMilli(time.now())));
+                connected.database(), Map.of(KIND, instance.relayed(rosters)), instance.clock));
         loops.put(instance, loop);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         flushed.put(instance, done);
@@ -106,6 +111,17 @@ final class SimulatedStore implements AutoCloseable {
             instance.after(
                     pause == 0 ? 0 : Math.max(pause, MIN_PAUSE_MILLIS), () -> step(instance, loop, status, done));
         }
+    }
+
+    /** Most statements of a heartbeat take no time in a sound database, which saves real time. */
+    InstanceTable instances(SimulatedInstance instance, LongSupplier now) {
+        return table.instances(
+                () -> {
+                    if (time.now() < Math.max(awayUntil, slowUntil) || !instance.side.hasDatabase || world.random.nextInt(4) == 0) {
+                        delay(instance);
+                    }
+                },
+                now);
     }
 
     void wake(SimulatedInstance instance) {
@@ -127,6 +143,10 @@ final class SimulatedStore implements AutoCloseable {
         }
         long millis = Math.max(0, awayUntil - time.now()) + world.random.nextInt(time.now() < slowUntil ? 2_000 : 10);
         time.await(done -> instance.after(millis, done));
+ if (!instance.side.hasDatabase) {
+   time.await(done -> instance.after(world.random.nextBoolean() ? 0 : TIMEOUT_MILLIS, done));
+   throw new StoreException(AWAY, false);
+ }
     }
 
     @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the stub returns them
@@ -147,7 +167,7 @@ final class SimulatedStore implements AutoCloseable {
                         "findUnsaved",
                         call -> findUnsaved(instance, (Set<Integer>) call[0], new FindUnsaved((int) call[1])),
                         "load",
-                        call -> submit(instance, (int) call[0], load((Roster) call[1])),
+                        call -> submit(instance, (int) call[0], new SimulatedCluster.Load((Roster) call[1])),
                         "submit",
                         call -> submit(instance, (int) call[0], (EntryProcessor<Integer, Roster, ?>) call[1]),
                         "markSaved",
@@ -160,11 +180,6 @@ final class SimulatedStore implements AutoCloseable {
         public Optional<Roster> process(Map.Entry<Integer, Roster> replica) {
             return Optional.ofNullable(SimulatedCluster.copy(replica.getValue()));
         }
-    }
-
-    /** Each replica gets a copy of its own. */
-    private static EntryProcessor<Integer, Roster, Boolean> load(Roster roster) {
-        return replica -> new LoadRoster(Objects.requireNonNull(SimulatedCluster.copy(roster))).process(replica);
     }
 
     /** Own rosters answer at once, which saves real time. */
@@ -189,44 +204,7 @@ final class SimulatedStore implements AutoCloseable {
 
     private <R extends @Nullable Object> CompletableFuture<R> submit(
             SimulatedInstance instance, int key, EntryProcessor<Integer, Roster, R> command) {
-        CompletableFuture<R> answer = new Answer<>(instance);
-        world.cluster.submit(
-                instance,
-                key,
-                partition -> command,
-                answer::complete,
-                () -> answer.completeExceptionally(new TimeoutException()));
-        return answer;
-    }
-
-    /** An answer for which an instance waits in virtual time, and for ever if it has ended. */
-    private final class Answer<T extends @Nullable Object> extends CompletableFuture<T> {
-        private final SimulatedInstance instance;
-
-        Answer(SimulatedInstance instance) {
-            this.instance = instance;
-        }
-
-        @Override
-        public <U> CompletableFuture<U> newIncompleteFuture() {
-            return new Answer<>(instance);
-        }
-
-        @Override
-        public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-            time.after(unit.toMillis(timeout), () -> completeExceptionally(new TimeoutException()));
-            return this;
-        }
-
-        @Override
-        public T join() {
-            if (!isDone()) {
-                time.await(done -> {
-                    var unused = whenComplete((value, failure) -> instance.after(0, done));
-                });
-            }
-            return super.join();
-        }
+        return instance.submit(key, command, asOf -> {});
     }
 
     @Override

@@ -113,26 +113,26 @@ final class SimulatedTransactions {
                 });
     }
 
-    State turn(State state, RunningTurn<?> turn) {
+    State turn(SimulatedInstance center, State state, RunningTurn<?> turn) {
         String name = turn.name();
-        world.log("%s has a turn with %d", name, state.stamp());
+        world.log("%s has a turn with %d at %s", name, state.stamp(), center);
+ boolean isLate = world.invariants.isLate(center, turn);
         if (name.startsWith(MAIL)) {
             WorkerSnapshot stored = world.store.row(name);
             boolean isFirst = (stored == null || stored.lives())
                     && turn.id().equals(turnIds.computeIfAbsent(name, key -> turn.id()));
-            // Each side of a split runs the mail, under one id
+            // Two sides may run the mail, under one id
             world.invariants.require(
                     Invariant.COMMIT_TAKES_EFFECT_ONCE,
                     isFirst
                             || (turn.id().equals(turnIds.get(name))
-                                    && world.invariants.wasDivided(Objects.requireNonNull(mails.get(name)))),
+                                    && (isLate || world.invariants.wasContested(Objects.requireNonNull(mails.get(name))))),
                     () -> name + " returns");
             turn.finish();
-        } else {
-            int before = Objects.requireNonNullElse(stamps.put(name, state.stamp()), ABSENT);
+        } else if (!isLate) { int before = Objects.requireNonNullElse(stamps.put(name, state.stamp()), ABSENT);
             world.invariants.require(
                     Invariant.COMMITS_KEEP_THEIR_ORDER,
-                    state.stamp() >= before || world.invariants.wasDivided(VirtualTime.START),
+                    state.stamp() >= before || world.invariants.wasContested(VirtualTime.START),
                     () -> "%s has %d after %d".formatted(name, state.stamp(), before));
         }
         time.sleep(world.random.nextInt(4) == 0 ? world.random.nextInt(2_000) : 0);
@@ -168,10 +168,10 @@ final class SimulatedTransactions {
         mails.keySet()
                 .forEach(name -> world.invariants.require(
                         Invariant.COMMIT_TAKES_EFFECT, isDone(name), () -> name + " is not sent"));
-        // A merge takes the state of one side, and the other may have applied the row
+        // Without a quorum, a merge takes the state of one side, and the other may have applied the row
         accounts.forEach((name, expected) -> world.invariants.require(
                 Invariant.COMMITS_KEEP_THEIR_ORDER,
-                stamp(name) == expected.stamp() || world.invariants.wasDivided(expected.since()),
+                stamp(name) == expected.stamp() || world.invariants.wasContested(expected.since()),
                 () -> "%s has %d instead of %d".formatted(name, stamp(name), expected.stamp())));
     }
 
@@ -185,7 +185,7 @@ final class SimulatedTransactions {
 
     private @Nullable WorkerSnapshot find(String name) {
         Roster roster =
-                world.cluster.main.partitions.get(world.key(name)).backup.getValue();
+                world.cluster.main().partitions.get(world.key(name)).backup.getValue();
         return Objects.requireNonNull(roster).find(name);
     }
 

@@ -82,8 +82,8 @@ final class SimulatedWorkers {
         return origins.get(state.stamp());
     }
 
-    State first(Role role) {
-        return state(role, null, null, time.now(), nextCronAt());
+    State first(SimulatedInstance center, Role role) {
+        return state(role, null, null, time.now(), nextCronAt(center));
     }
 
     State updated(State state) {
@@ -96,8 +96,7 @@ final class SimulatedWorkers {
         return new State(role, origins.size() - 1);
     }
 
-    private long nextCronAt() {
-        return (time.now() / CRON_MILLIS + 1) * CRON_MILLIS;
+    private static long nextCronAt(SimulatedInstance center) { return (center.clock.millis() / CRON_MILLIS + 1) * CRON_MILLIS;
     }
 
     WorkerKind<State> kind(SimulatedInstance center) {
@@ -107,7 +106,7 @@ final class SimulatedWorkers {
             public State turn(State state, Turn turn) throws InterruptedException {
                 time.requireRunning();
                 if (center.isAlive && SimulatedTransactions.has(turn.name())) {
-                    return world.transactions.turn(state, (RunningTurn<?>) turn);
+                    return world.transactions.turn(center, state, (RunningTurn<?>) turn);
                 }
                 return center.isAlive ? take(center, state, (RunningTurn<?>) turn) : state;
             }
@@ -145,6 +144,6 @@ final class SimulatedWorkers {
         } else if (state.role() == Role.FINISHING && world.random.nextInt(4) == 0) {
             turn.finish();
         }
-        return state(state.role(), origin(state), turn.token(), turn.dueAt().toEpochMilli(), nextCronAt());
+        return state(state.role(), origin(state), turn.token(), turn.dueAt().toEpochMilli(), nextCronAt(center));
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import java.util.concurrent.TimeUnit;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.PriorityQueue;
@@ -53,6 +54,10 @@ final class VirtualTime {
 
     long now() {
         return now;
+    }
+
+    long nanos() {
+        return TimeUnit.MILLISECONDS.toNanos(now);
     }
 
     /** Runs events until the script ends or something fails, and returns the failure. */

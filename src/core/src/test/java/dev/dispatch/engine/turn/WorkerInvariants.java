@@ -1,5 +1,8 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.Mandate;
+import java.util.function.ObjLongConsumer;
+import dev.dispatch.engine.turn.SimulatedCluster.Merge;
 import static dev.dispatch.engine.turn.SimulatedCluster.workers;
 
 import dev.dispatch.engine.roster.Roster;
@@ -38,9 +41,7 @@ final class WorkerInvariants {
     private static final long MAX_CALL_MILLIS = 40_000;
 
     enum Invariant {
-        ONE_ATTEMPT_AT_A_TIME,
-        COMMIT_FOLLOWS_ITS_STATE,
-        TURN_IS_COMMITTED_ONCE,
+        ONE_SIDE_ACTS, ONE_SIDE_SAVES, TURN_BEGINS_ON_ONE_SIDE, INSTANCE_ACTS_SOON, ONE_ATTEMPT_AT_A_TIME, COMMIT_FOLLOWS_ITS_STATE, TURN_IS_COMMITTED_ONCE,
         RETRY_KEEPS_ITS_ID,
         MARK_HAS_A_THREAD,
         DUE_WORKER_RUNS_SOON,
@@ -74,10 +75,9 @@ final class WorkerInvariants {
     /** An attempt that has begun; {@code worker} is as it was handed out. */
     private record Run(SimulatedInstance center, WorkerSnapshot worker, WorkerEntry.Attempt attempt) {}
 
-    /** What a client may expect of a worker on its side since a call was acknowledged. */
-    private record Promise(Side side, String name, Call call, Predicate<WorkerSnapshot> holds) {}
+    final Mandates mandates;
 
-    private final WorkerSimulation world;
+ private final WorkerSimulation world;
     private final VirtualTime time;
     private final Map<Long, WorkerSnapshot> handedOut = new HashMap<>();
     private final Map<String, String> idOfTurn = new HashMap<>();
@@ -87,7 +87,14 @@ final class WorkerInvariants {
     /** Attempts that have succeeded during a drain, by token, until the roster has their result. */
     private final Map<Long, Run> undelivered = new TreeMap<>();
 
-    private final List<Promise> promises = new ArrayList<>();
+    private final Promises promises;
+
+    /** By token. */
+    private final Map<Long, Long> markedAt = new HashMap<>();
+
+    /** Where a turn of each worker last began since the split. */
+    private final Map<String, Side> begunAt = new HashMap<>();
+
     private final Map<String, Long> calledAt = new TreeMap<>();
     private final Map<String, Long> busyAt = new HashMap<>();
     private final Map<Integer, Long> committedAt = new HashMap<>();
@@ -95,7 +102,7 @@ final class WorkerInvariants {
     private final Set<String> historyOfSmaller = new HashSet<>();
 
     /**
-     * A known hole: a roster learns from its home which side it is on. If a worker changes before that, the state of either side may win
+     * A known hole without a quorum: a roster learns from its home which side it is on. If a worker changes before that, the state of either side may win
      * the merge.
      */
     private final Set<String> changedInDoubt = new HashSet<>();
@@ -103,14 +110,14 @@ final class WorkerInvariants {
     /** Results that arrived after a stopping home had given up waiting for them, and so after its last save. Their turns run again. */
     private final Set<String> changedAfterDrain = new HashSet<>();
 
-    /** Counts splits, merges and crashes of all, which may undo acknowledged changes. */
+    /** Counts splits and merges, which may undo acknowledged changes without a quorum. */
     private int era;
 
     private int kills;
 
     WorkerInvariants(WorkerSimulation world) {
         this.world = world;
-        this.time = world.time;
+        this.time = world.time; this.promises = new Promises(world); this.mandates = new Mandates(world);
     }
 
     static WorkerEntry task(WorkerSnapshot worker) {
@@ -133,7 +140,7 @@ final class WorkerInvariants {
         return other != null && other.enlistedAt() == worker.enlistedAt();
     }
 
-    private static String describe(@Nullable WorkerSnapshot worker) {
+    static String describe(@Nullable WorkerSnapshot worker) {
         if (worker == null) {
             return "none";
         }
@@ -158,7 +165,28 @@ final class WorkerInvariants {
         return since <= world.cluster.dividedUntil;
     }
 
-    /** A command other than a merge was committed. */
+    /** The same, if both sides may go on. */
+    boolean wasContested(long since) {
+        return !world.hasQuorum && wasDivided(since);
+    }
+
+    /** Whether the roster of an attempt was split or loaded since it was handed out. */
+    private boolean wasUpset(String name, WorkerEntry.Attempt attempt) {
+        long since = markedAt.getOrDefault(attempt.token(), 0L);
+        return wasDivided(since) || promises.hasLapsed(name, since);
+    }
+
+    /** Whether a turn was handed out before its side knew of the last split, or before its roster was loaded again. */
+    boolean isLate(SimulatedInstance center, RunningTurn<?> turn) {
+        long since = center.handedOutAt(turn);
+        return since <= world.cluster.splitAt || promises.hasLapsed(turn.name(), since + 1);
+    }
+
+    private boolean acts(Side side, String name) {
+        return Mandates.acts(side, side.partitions.get(world.key(name)));
+    }
+
+    /** A command other than a merge or load was committed. */
     void changed(Side side, Map<String, WorkerSnapshot> before, Map<String, WorkerSnapshot> after) {
         before.forEach((name, old) -> {
             SimulatedInstance home = side.partitions.get(world.key(name)).home;
@@ -176,10 +204,9 @@ final class WorkerInvariants {
             if (old == null || !old.equals(worker)) {
                 world.log("%s has %s", side.centers, (Supplier<?>) () -> describe(worker));
                 committedAt.putIfAbsent(origin(worker).stamp(), time.now());
-                checkPromises(side, worker);
-                if (old != null && isSame(old, worker)) {
+                if (acts(side, name)) { promises.check(side, name, worker); } if (old != null && isSame(old, worker)) {
                     checkCommit(side, old, worker);
-                    checkLosses(side, task(old), task(worker));
+                    checkLosses(side, name, task(old), task(worker));
                     checkHandOut(side, old, worker);
                 }
             }
@@ -202,14 +229,14 @@ final class WorkerInvariants {
                 task(worker).version() >= task(old).version() + (isNew ? 1 : 0),
                 both);
         long step = task(worker).version() - task(old).version();
-        if ((side == world.cluster.main ? step == 1 : step > 1) && side.isInDoubt(time.now())) {
+        if ((side == world.cluster.main() ? step == 1 : step > 1) && side.isInDoubt(time.now())) {
             changedInDoubt.add(worker.name());
         }
         if (token != null && parent != null) {
             WorkerSnapshot given = Objects.requireNonNull(handedOut.get(token));
             require(
                     Invariant.TURN_IS_COMMITTED_ONCE,
-                    side.history.add(turn(given)) || wasDivided(attempt(given).since()),
+                    side.history.add(turn(given)) || wasContested(markedAt.getOrDefault(token, 0L)),
                     both);
             require(
                     Invariant.CRON_TIME_HAS_ONE_TURN,
@@ -219,11 +246,11 @@ final class WorkerInvariants {
         }
     }
 
-    private void checkLosses(Side side, WorkerEntry old, WorkerEntry task) {
+    private void checkLosses(Side side, String name, WorkerEntry old, WorkerEntry task) {
         WorkerEntry.Attempt lost = old.attempt();
         if (task.losses() > old.losses()) {
             boolean isLost = lost != null
-                    && (wasDivided(lost.since())
+                    && (wasUpset(name, lost)
                             || (!side.processes.contains(lost.process()) && !world.hasDrained(lost.process())));
             require(
                     Invariant.INNOCENT_IS_NOT_PAUSED,
@@ -234,23 +261,23 @@ final class WorkerInvariants {
         }
     }
 
-    private static WorkerEntry.Attempt attempt(WorkerSnapshot worker) {
+    static WorkerEntry.Attempt attempt(WorkerSnapshot worker) {
         return Objects.requireNonNull(task(worker).attempt());
     }
 
     private void checkHandOut(Side side, WorkerSnapshot old, WorkerSnapshot worker) {
         WorkerEntry.Attempt attempt = task(worker).attempt();
         if (attempt != null && !attempt.equals(task(old).attempt())) {
-            handedOut.put(attempt.token(), worker);
+            handedOut.put(attempt.token(), worker); markedAt.put(attempt.token(), time.now());
             require(Invariant.TURN_IS_COMMITTED_ONCE, !side.history.contains(turn(worker)), () -> describe(worker));
             require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !task(worker).paused(), () -> describe(worker));
             WorkerSnapshot row = world.settings.awaitStore() ? world.store.row(worker.name()) : null;
-            // After a split, the store may hold the state of the other side, which then replaces this one
+            // The store may hold the state of another side, which then replaces this one
             boolean isSaved =
-                    row != null && (origin(row).stamp() == origin(worker).stamp() || wasDivided(VirtualTime.START));
+                    row != null && (origin(row).stamp() == origin(worker).stamp() || wasContested(VirtualTime.START));
             require(
                     Invariant.TURN_AWAITS_THE_STORE,
-                    !world.settings.awaitStore() || isSaved,
+                    !world.settings.awaitStore() || isSaved || !acts(side, worker.name()),
                     () -> describe(worker) + " runs, but the store has " + describe(row));
         }
     }
@@ -268,11 +295,10 @@ final class WorkerInvariants {
             require(
                     Invariant.ONE_ATTEMPT_AT_A_TIME,
                     !other.worker().name().equals(turn.name())
-                            || wasDivided(Math.min(
-                                    other.attempt().since(), run.attempt().since())),
+                            || wasUpset(turn.name(), other.attempt()) || wasUpset(turn.name(), run.attempt()),
                     () -> describe(worker) + " runs beside " + describe(other.worker()));
         }
-        running.add(run);
+        running.add(run); if (world.hasQuorum && !isLate(center, turn)) { checkSide(run); promiseState(run, center.handedOutAt(turn)); }
         String id = turn.id();
         String payload = turn(worker) + " after update " + origin(worker).lastUpdate();
         require(
@@ -280,9 +306,25 @@ final class WorkerInvariants {
                 id.equals(idOfTurn.computeIfAbsent(payload, key -> id))
                         && payload.equals(turnOfId.computeIfAbsent(id, key -> payload)),
                 () -> describe(worker));
-        if (state.role() == Role.KILLER && !wasDivided(run.attempt().since()) && !calledAt.containsKey(turn.name())) {
+        if (state.role() == Role.KILLER && !wasUpset(turn.name(), run.attempt()) && !calledAt.containsKey(turn.name())) {
             require(Invariant.KILLER_IS_PAUSED, ++kills <= 3, () -> describe(worker));
         }
+    }
+
+    /** A side that has begun a turn must have lost its mandate before another side begins one. */
+    private void checkSide(Run run) {
+        Side side = run.center().side;
+        Side other = begunAt.put(run.worker().name(), side);
+        require(
+                Invariant.TURN_BEGINS_ON_ONE_SIDE,
+                other == null || other == side || !world.cluster.sides.contains(other) || other.isOusted || side.isOusted || Mandates.term(other) == 0,
+                () -> describe(run.worker()));
+    }
+
+    private void promiseState(Run run, long asOf) {
+        Origin given = origin(run.worker());
+        promises.add(run.center().side, run.worker().name(), null,
+                worker -> !isSame(run.worker(), worker) || origin(worker).follows(given), asOf);
     }
 
     void ended(SimulatedInstance center, RunningTurn<?> turn, boolean hasSucceeded) {
@@ -302,7 +344,7 @@ final class WorkerInvariants {
                     Invariant.LEAVE_REPEATS_NO_TURN,
                     run.center() != center
                             || !center.hasDrained
-                            || wasDivided(run.attempt().since())
+                            || wasUpset(run.worker().name(), run.attempt())
                             || center.side.history.contains(incarnation(run.worker())),
                     () -> describe(run.worker()));
         }
@@ -313,30 +355,52 @@ final class WorkerInvariants {
     }
 
     /** A client begins a call. Returns what takes the promise of its answer. */
-    Consumer<Predicate<WorkerSnapshot>> called(Side side, String name, Call call) {
+    ObjLongConsumer<Predicate<WorkerSnapshot>> called(Side side, String name, Call call) {
         calledAt.put(name, time.now());
-        promises.removeIf(promise -> promise.name().equals(name)
-                && (call == Call.ENLIST || (call == Call.RESUME && promise.call() == Call.PAUSE)));
+        promises.called(name, call);
         int eraOfCall = era;
-        boolean isMerging = world.cluster.smaller == null && wasDivided(time.now());
-        return holds -> {
-            calledAt.remove(name);
-            kills = name.equals(Role.KILLER.name()) ? 0 : kills;
-            if (era == eraOfCall && !isMerging) {
-                promises.add(new Promise(side, name, call, holds));
+        boolean isMerging = world.cluster.sides.size() == 1 && wasDivided(time.now());
+        return (holds, asOf) -> {
+            if (world.hasQuorum || (era == eraOfCall && !isMerging)) {
+                promises.add(side, name, call, holds, asOf);
             }
         };
     }
 
-    private void checkPromises(Side side, WorkerSnapshot worker) {
-        for (Promise promise : promises) {
-            if (promise.side() == side && promise.name().equals(worker.name())) {
-                require(
-                        Invariant.ACKNOWLEDGED_CHANGE_STAYS,
-                        promise.holds().test(worker),
-                        () -> promise.call() + " is undone in " + describe(worker));
-            }
-        }
+    void callEnded(String name) {
+        calledAt.remove(name);
+        kills = name.equals(Role.KILLER.name()) ? 0 : kills;
+    }
+
+    /** A side is about to load a roster. */
+    void loads(Side side, Partition partition) {
+        world.log("%s load roster %d", side.centers, partition.key);
+        forgetHistory(side, partition.key);
+        goesOnWith(partition);
+    }
+
+    /** Only this copy and the store count from now on. */
+    void goesOnWith(Partition partition) {
+        kills = 0;
+        promises.lapse(partition.key, Stream.ofNullable(partition.backup.getValue()).toList());
+    }
+
+    /** The last copy that a side had of a roster is gone. */
+    void lostCopy(int key) {
+        world.log("a copy of roster %d is lost", key);
+        Stream<Roster> kept = world.cluster.sides.stream()
+                .flatMap(side -> Stream.ofNullable(side.partitions.get(key).backup.getValue()));
+        Stream<Roster> merging = world.cluster.merging.stream().filter(merge -> merge.key() == key).map(Merge::roster);
+        promises.lapse(key, Stream.concat(kept, merging).toList());
+    }
+
+    /** Lost turns run again under the same ids. */
+    private void forgetHistory(Side side, int key) {
+        side.history.removeIf(entry -> key(entry) == key);
+    }
+
+    private int key(String historyEntry) {
+        return world.key(historyEntry.substring(0, historyEntry.indexOf('/')));
     }
 
     /** Checks what takes time to go wrong; expected once a second. */
@@ -348,7 +412,21 @@ final class WorkerInvariants {
                 running.stream().anyMatch(run -> task(run.worker()).isSuspect());
         calledAt.forEach((name, at) ->
                 require(Invariant.CALL_ENDS, time.now() - Math.max(at, calmSince) < MAX_CALL_MILLIS, () -> name));
-        for (Partition partition : world.cluster.main.partitions) {
+        for (Side side : world.cluster.sides) {
+            for (Role role : Role.values()) {
+                String name = role.name();
+                if (acts(side, name)) {
+                    promises.check(side, name, Objects.requireNonNull(side.partitions.get(world.key(name)).backup.getValue()).find(name));
+                }
+            }
+        }
+        boolean mustAct = time.now() - Math.max(calmSince, world.cluster.crashedAt) > MAX_DELAY_MILLIS;
+        for (SimulatedInstance center : world.cluster.active()) {
+            Mandate mandate = center.mandate();
+            require(Invariant.INSTANCE_ACTS_SOON, !mustAct || mandate.mayUseStore(), () -> center + " has " + mandate);
+        }
+        for (Partition partition : world.cluster.main().partitions) {
+            require(Invariant.INSTANCE_ACTS_SOON, !mustAct || partition.isLoaded(), () -> "roster %d is not loaded".formatted(partition.key));
             Map<String, WorkerSnapshot> committed = partition.committed();
             if (partition.unreplicated.isEmpty()) {
                 Map<String, WorkerSnapshot> owned = workers(partition.owner.getValue());
@@ -358,7 +436,7 @@ final class WorkerInvariants {
                         () -> describe(owned) + " and " + describe(committed));
             }
             committed.forEach((name, worker) -> {
-                checkPromises(world.cluster.main, worker);
+                
                 WorkerEntry task = task(worker);
                 if (task.isSuspect() && runsSuspect) {
                     busyAt.put(name, time.now());
@@ -372,7 +450,7 @@ final class WorkerInvariants {
                 long since = Math.max(dueAt, Math.max(calmSince, busyAt.getOrDefault(name, 0L)));
                 require(
                         mark != null ? Invariant.MARK_HAS_A_THREAD : Invariant.DUE_WORKER_RUNS_SOON,
-                        time.now() - since < MAX_DELAY_MILLIS,
+                        time.now() - since < MAX_DELAY_MILLIS + world.skewMillis,
                         () -> describe(worker));
             });
         }
@@ -380,37 +458,46 @@ final class WorkerInvariants {
 
     private void beginEra() {
         era++;
-        kills = 0;
-        promises.clear();
+        kills = 0; if (!world.hasQuorum) { promises.clear(); }
     }
 
     void split() {
         beginEra();
         beforeSplit.clear();
         changedInDoubt.clear();
-        world.cluster.main.partitions.forEach(partition -> beforeSplit.putAll(partition.committed()));
+        world.cluster.main().partitions.forEach(partition -> beforeSplit.putAll(partition.committed()));
     }
 
-    void rejoined(Side smaller) {
-        beginEra();
+    void rejoined(Side smaller, Side into) { mandates.rejoined(smaller, into); beginEra();
         historyOfSmaller.clear();
         historyOfSmaller.addAll(smaller.history);
     }
 
-    void merged(Partition partition, Roster larger, Roster smaller) {
-        Set<String> history = world.cluster.main.history;
-        historyOfSmaller.stream()
-                .filter(entry -> world.key(entry.substring(0, entry.indexOf('/'))) == partition.key)
-                .forEach(history::add);
+    void merged(Side side, Partition partition, @Nullable Roster present, Roster other) {
         Map<String, WorkerSnapshot> merged = partition.committed();
         world.log("roster %d is merged: %s", partition.key, (Supplier<?>) () -> describe(merged));
-        Roster reversed = Roster.merge(smaller, larger);
-        for (Roster other : List.of(reversed, Roster.merge(reversed, smaller), Roster.merge(larger, reversed))) {
-            require(
-                    Invariant.MERGE_ORDER_IS_IRRELEVANT,
-                    describe(workers(other)).equals(describe(merged)),
-                    () -> describe(workers(other)) + " and " + describe(merged));
+        if (present != null) {
+            Roster reversed = Roster.merge(other, present);
+            for (Roster again : List.of(reversed, Roster.merge(reversed, other), Roster.merge(present, reversed))) {
+                require(
+                        Invariant.MERGE_ORDER_IS_IRRELEVANT,
+                        describe(workers(again)).equals(describe(merged)),
+                        () -> describe(workers(again)) + " and " + describe(merged));
+            }
         }
+        if (world.hasQuorum) {
+            forgetHistory(side, partition.key); // the promises tell what must stay
+        } else if (present != null) {
+            checkLargerSideWins(partition, present, other);
+        }
+    }
+
+    private void checkLargerSideWins(Partition partition, Roster larger, Roster smaller) {
+        Set<String> history = world.cluster.main().history;
+        historyOfSmaller.stream()
+                .filter(entry -> key(entry) == partition.key)
+                .forEach(history::add);
+        Map<String, WorkerSnapshot> merged = partition.committed();
         Map<String, WorkerSnapshot> expected = workers(larger);
         workers(smaller)
                 .forEach((name, small) -> expected.merge(name, small, (large, unused) -> {
@@ -446,10 +533,10 @@ final class WorkerInvariants {
         });
     }
 
-    /** All centers have ended, and the backups still show what they had committed. */
+    /** All centers have ended, or could crash now. */
     void allEnded(boolean isGraceful, long calmSince) {
         Map<String, WorkerSnapshot> committed = new TreeMap<>();
-        world.cluster.main.partitions.forEach(partition -> committed.putAll(partition.committed()));
+        world.cluster.main().partitions.forEach(partition -> committed.putAll(world.cluster.main().centers.isEmpty() ? partition.remains : partition.committed()));
         if (isGraceful) {
             Stream.of(Role.values())
                     .map(role -> world.store.row(role.name()))
@@ -476,15 +563,11 @@ final class WorkerInvariants {
             } else if (time.now() - calmSince > SAVE_MILLIS) {
                 require(
                         Invariant.FULL_CRASH_LOSES_LITTLE,
-                        lostMillis(origin(worker), stored) <= WorkerRoster.MERGED_TURNS_MILLIS,
+                        lostMillis(origin(worker), stored) <= WorkerRoster.MERGED_TURNS_MILLIS + world.skewMillis,
                         both);
             }
         });
-        if (!isGraceful) {
-            beginEra();
-        }
-        kills = 0;
-        world.cluster.main.history.clear(); // lost turns run again under the same ids
+        
     }
 
     /** The time between the first and last lost turns that the store had time for; endless if it lost an update. */

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import java.util.Set;
+import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
 import ch.qos.logback.classic.Level;
@@ -35,6 +37,7 @@ import org.springframework.util.unit.DataSize;
 public final class WorkerSimulation {
     private static final long FAULTS_MILLIS = 60_000;
     private static final long QUIET_MILLIS = 15_000;
+ private static final long MAX_MILLIS = 600_000;
 
     private enum Fault {
         BAD_NETWORK,
@@ -59,12 +62,26 @@ public final class WorkerSimulation {
         /** A row of the outbox is deleted in one transaction, and its effect is saved in the next. */
         DELETE_BEFORE_SAVE,
         /** The effect of a row is saved, and the row stays. */
-        RECEIPT_IS_LOST
+        RECEIPT_IS_LOST,
+        /** An instance asks for a majority of the members that it saw last, not of the voters. */
+        COUNT_AGAINST_LAST_VIEW,
+        /** A save commits although the voters have changed. */
+        SAVE_WITHOUT_EPOCH
     }
 
     final VirtualTime time = new VirtualTime();
     final SplittableRandom random;
     final WorkerSettings settings;
+
+    /** Without a quorum, both sides of a split go on, as they do without a store. */
+    final boolean hasQuorum;
+
+    final boolean hasOneHost;
+    final boolean acknowledgesStored;
+
+    /** The greatest difference between two clocks. */
+    final int skewMillis;
+
     final SimulatedCluster cluster;
     final SimulatedStore store = new SimulatedStore(this);
     final SimulatedWorkers workers = new SimulatedWorkers(this);
@@ -79,6 +96,9 @@ public final class WorkerSimulation {
     private final List<SimulatedInstance> leavers = new ArrayList<>();
     private long disturbedUntil;
 
+ /** When the instances last had to wait for the death of voters. */
+ private long bereftAt;
+
     /** Whether a split or a stop of all centers is under way. */
     private boolean isUpset;
 
@@ -91,7 +111,11 @@ public final class WorkerSimulation {
         this.trace = trace;
         this.faults = some(Fault.values());
         this.roles = some(Role.values());
-        this.size = any(List.of(3, 3, 5));
+        this.hasQuorum = random.nextInt(6) > 0;
+ this.hasOneHost = random.nextBoolean();
+ this.acknowledgesStored = hasQuorum && random.nextInt(4) == 0;
+ this.skewMillis = hasQuorum ? any(List.of(0, 6_000)) : 0;
+ this.size = any(hasQuorum ? List.of(1, 2, 2, 3, 3, 3, 4, 5) : List.of(3, 3, 5));
         this.cluster = new SimulatedCluster(this, random.nextInt(2, 5));
         this.settings = new WorkerSettings(
                 any(List.of(4, 256)),
@@ -126,6 +150,9 @@ public final class WorkerSimulation {
 
     private void script() {
         log("%s, %s, %s", faults, roles, settings);
+ log("quorum: %s, one host: %s, stored: %s, skew: %d ms", hasQuorum, hasOneHost, acknowledgesStored, skewMillis);
+ time.after(MAX_MILLIS, () -> time.fail(new IllegalStateException("The schedule does not end")));
+ repeat(() -> 1_000, this::noticeDeadVoters);
         cluster.coldStart(size);
         roles.forEach(role -> time.after(0, () -> call(Call.ENLIST, role)));
         repeat(() -> 1_000, invariants::checkProgress);
@@ -144,7 +171,7 @@ public final class WorkerSimulation {
         isQuiet = true;
         disturb(0);
         time.sleepUntil(
-                () -> time.now() - calmSince() > QUIET_MILLIS && roles.stream().noneMatch(invariants::isCalled));
+                () -> time.now() - Math.max(calmSince(), cluster.crashedAt) > QUIET_MILLIS && roles.stream().noneMatch(invariants::isCalled));
         transactions.checkEffects();
         if (random.nextBoolean()) {
             stopAll();
@@ -182,31 +209,31 @@ public final class WorkerSimulation {
                 disturb(SimulatedCluster.DETECTION_MILLIS);
                 cluster.crash(center);
             }
-            case LEAVE -> {
-                cluster.join(center.side);
-                leave(center);
-            }
+            case LEAVE -> { if (center.side.hasDatabase && !center.side.isUnaware) { cluster.join(center.side); } else { cluster.restart(center.side); } leave(center); }
             case SHORT_FREEZE ->
                 freeze(center, random.nextInt(SimulatedCluster.DETECTION_MILLIS), random.nextInt(2) * 200);
             case SLOW_STORE -> store.slowUntil = disturb(random.nextInt(10_000) + 2_000) - 2_000;
             case NO_STORE -> store.awayUntil = Math.max(store.awayUntil, disturb(random.nextInt(10_000)));
             case LONG_FREEZE, SPLIT, FULL_STOP, FULL_CRASH -> {
-                if (!isUpset && cluster.active().size() == cluster.main.centers.size() && isLoaded()) {
+                if (!isUpset && (isWhole() || (hasQuorum && fault == Fault.SPLIT))) {
                     upset(fault, center);
                 }
             }
         }
     }
 
-    private boolean isLoaded() {
-        return cluster.main.partitions.stream().allMatch(partition -> partition.backup.getValue() != null);
+    private boolean isWhole() {
+        Side main = cluster.main();
+        return cluster.restarts == 0
+                && cluster.active().size() == main.view.size()
+                && main.partitions.stream().allMatch(Partition::isLoaded);
     }
 
     private void upset(Fault fault, SimulatedInstance center) {
         long calmSince = calmSince();
         isUpset = true;
         if (fault == Fault.FULL_CRASH) {
-            cluster.crashAll();
+            cluster.crashAll(cluster.main());
             transactions.allCrashed();
             invariants.allEnded(false, calmSince);
             cluster.coldStart(size);
@@ -214,22 +241,83 @@ public final class WorkerSimulation {
             stopAll();
             cluster.coldStart(size);
         } else {
-            int millis = random.nextInt(15_000);
-            if (fault == Fault.LONG_FREEZE) {
-                freeze(center, SimulatedCluster.DETECTION_MILLIS + random.nextInt(millis + 1), 5_000);
-            }
-            cluster.split(
-                    fault == Fault.SPLIT ? List.copyOf(cluster.main.centers.subList(0, size / 2)) : List.of(center));
-            time.sleep(millis);
-            for (int events = random.nextInt(20); events > 0; events--) { // so that much is under way in the merge
-                time.after(random.nextInt(1_000), () -> call(any(List.of(Call.values())), any(roles)));
-                time.after(random.nextInt(1_000), () -> inject(Fault.MOVE));
-            }
-            time.sleep(1_000);
-            cluster.heal(Objects.requireNonNull(cluster.smaller));
+            divide(fault == Fault.LONG_FREEZE ? center : null);
         }
         isUpset = false;
         disturb(0);
+    }
+
+    /** Splits the cluster, or cuts a frozen center off. Blocks until one side is left. */
+    private void divide(@Nullable SimulatedInstance frozen) {
+        int millis = random.nextInt(any(List.of(6_000, 25_000)));
+        if (frozen != null) {
+            freeze(frozen, SimulatedCluster.DETECTION_MILLIS + random.nextInt(millis + 1), 5_000);
+        }
+        cluster.split(groups(frozen));
+        List<Side> sides = cluster.sides;
+        for (Side side : sides) {
+            if (hasQuorum && random.nextInt(4) == 0) {
+                time.after(random.nextInt(2) * random.nextInt(millis + 1), () -> {
+                    log("%s lose the database", side.centers);
+                    side.hasDatabase = false;
+                });
+            }
+        }
+        bustle(2 * SimulatedCluster.DETECTION_MILLIS);
+        time.sleep(millis + 1);
+        if (hasQuorum && random.nextInt(4) == 0) {
+            cluster.crashAll(any(sides));
+            time.sleep(random.nextInt(20_000));
+        }
+        while (sides.size() > 1) {
+            Side side = hasQuorum ? any(sides) : sides.get(1);
+            Side into = any(sides.stream().filter(other -> other != side).toList());
+            bustle(1_000);
+            time.sleep(1_000);
+            if (random.nextBoolean()) {
+                sides.forEach(each -> each.hasDatabase = true);
+            }
+            time.when(() -> side.isOusted || into.isOusted || !sides.contains(side), () -> {
+                side.hasDatabase |= side.isOusted;
+                into.hasDatabase |= into.isOusted;
+            });
+            cluster.merge(side, into);
+        }
+        Side main = cluster.main();
+        main.hasDatabase = true;
+        time.sleepUntil(() -> !main.isUnaware && !main.isOusted);
+        while (main.centers.size() + cluster.restarts < size) {
+            cluster.join(main);
+        }
+        log("the split is over");
+        cluster.dividedUntil = time.now();
+    }
+
+    /** Without a quorum, a larger and a smaller side. Else two or three of any size; a lone center gets a rival. */
+    private List<List<SimulatedInstance>> groups(@Nullable SimulatedInstance frozen) {
+        List<SimulatedInstance> rest = new ArrayList<>(cluster.main().centers);
+        List<List<SimulatedInstance>> groups = new ArrayList<>(List.of(rest));
+        if (frozen != null) {
+            rest.remove(frozen);
+            groups.add(List.of(frozen));
+            return groups;
+        }
+        do {
+            List<SimulatedInstance> group = new ArrayList<>();
+            for (int left = hasQuorum && rest.size() > 1 ? random.nextInt(1, rest.size()) : rest.size() / 2; left > 0; left--) {
+                group.add(rest.remove(random.nextInt(rest.size())));
+            }
+            groups.add(group);
+        } while (hasQuorum && groups.size() < 3 && rest.size() > 1 && random.nextInt(3) == 0);
+        return groups;
+    }
+
+    /** Has much under way in a split or merge. */
+    private void bustle(int millis) {
+        for (int events = random.nextInt(20); events > 0; events--) {
+            time.after(random.nextInt(millis), () -> call(any(List.of(Call.values())), any(roles)));
+            time.after(random.nextInt(millis), () -> inject(Fault.MOVE));
+        }
     }
 
     private void freeze(SimulatedInstance center, int millis, int suspendedMillis) {
@@ -248,18 +336,16 @@ public final class WorkerSimulation {
     private void stopAll() {
         isStopping = true;
         time.sleepUntil(() -> time.now() >= disturbedUntil
-                && isLoaded()
-                && roles.stream().noneMatch(invariants::isCalled)
-                && cluster.active().size() == cluster.main.centers.size());
-        int crashes = cluster.crashes;
+                && isWhole() && roles.stream().noneMatch(invariants::isCalled) && cluster.active().stream().allMatch(center -> center.mandate().mayUseStore()));
+        long start = time.now();
         isUpset = true;
-        while (!cluster.main.centers.isEmpty()) {
+        while (!cluster.main().view.isEmpty() || cluster.restarts > 0) {
             for (SimulatedInstance center : cluster.active()) {
                 center.after(random.nextInt(1_000), () -> leave(center));
             }
             time.sleep(1_000);
         }
-        invariants.allEnded(crashes == cluster.crashes, time.now());
+        invariants.allEnded(cluster.crashedAt < start, time.now());
         isStopping = false;
     }
 
@@ -270,7 +356,16 @@ public final class WorkerSimulation {
 
     /** When the last injected fault ended that may delay turns. What workers do is no such fault. */
     long calmSince() {
-        return isUpset || leavers.stream().anyMatch(center -> center.isAlive) ? time.now() : disturbedUntil;
+        return isUpset || leavers.stream().anyMatch(center -> center.isAlive) ? time.now() : Math.max(disturbedUntil, bereftAt); }
+
+    /** Fewer than half of the voters must wait until the others are known to be dead. */
+    private void noticeDeadVoters() {
+        long patience = hasOneHost ? 3_000 : Mandates.SILENCE_MILLIS;
+        if (hasQuorum && time.now() - Math.max(disturbedUntil, cluster.crashedAt) < patience) {
+            Set<UUID> voters = store.table.voters();
+            long living = cluster.main().centers.stream().filter(center -> voters.contains(center.process)).count();
+            bereftAt = 2 * living < voters.size() ? time.now() : bereftAt;
+        }
     }
 
     boolean hasDrained(UUID process) {
@@ -293,7 +388,7 @@ public final class WorkerSimulation {
         int number = SimulatedTransactions.has(name)
                 ? name.hashCode() & Integer.MAX_VALUE
                 : Role.valueOf(name).ordinal();
-        return number % cluster.main.partitions.size();
+        return number % cluster.main().partitions.size();
     }
 
     UUID newId() {

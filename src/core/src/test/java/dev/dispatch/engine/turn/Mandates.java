@@ -1,0 +1,122 @@
+package dev.dispatch.engine.turn;
+
+import java.util.UUID;
+import java.util.Set;
+import dev.dispatch.engine.cluster.Mandate;
+import java.util.Map;
+import java.util.HashMap;
+import java.util.Objects;
+import java.util.HashSet;
+import java.util.List;
+import dev.dispatch.engine.turn.SimulatedCluster.Side;
+import dev.dispatch.engine.turn.SimulatedCluster.Partition;
+import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
+
+/** Checks that one side acts, and finds the one documented case in which two do. */
+final class Mandates {
+    /** How long an instance watches a heartbeat stand still. */
+    static final long SILENCE_MILLIS = 15_000;
+
+    private final WorkerSimulation world;
+    private final Map<SimulatedInstance, Mandate> logged = new HashMap<>();
+
+    /** The sides that have acted since they noticed their split. */
+    private final Set<Side> haveActed = new HashSet<>();
+
+    /** Those that have been without the database for so long that they count as dead. */
+    private final Set<Side> silent = new HashSet<>();
+
+    private long oustingTerm;
+
+    Mandates(WorkerSimulation world) {
+        this.world = world;
+    }
+
+    /** Whether the copy of a side must keep all promises now. */
+    static boolean acts(Side side, Partition partition) {
+        SimulatedInstance home = partition.home;
+        return !side.isUnaware
+                && !side.isOusted
+                && partition.isLoaded()
+                && home != null
+                && side.has(home)
+                && home.mandate().isGranted();
+    }
+
+    /** The highest term in which a center acts; 0 if none does, or the side has not noticed its split. */
+    static long term(Side side) {
+        return side.isUnaware
+                ? 0
+                : side.centers.stream().mapToLong(center -> center.mandate().term()).max().orElse(0);
+    }
+
+    /** An instance has decided whether it may act. */
+    void check(SimulatedInstance instance) {
+        Mandate mandate = instance.mandate();
+        if (!mandate.equals(logged.put(instance, mandate))) {
+            world.log("%s has %s", instance, mandate);
+        }
+        if (!world.invariants.wasDivided(world.time.now())) {
+            return;
+        }
+        world.cluster.sides.forEach(this::watch);
+        List<Side> acting = world.cluster.sides.stream().filter(side -> !side.isOusted && term(side) != 0).toList();
+        world.invariants.require(
+                Invariant.ONE_SIDE_ACTS,
+                acting.size() <= 1,
+                () -> acting.stream().map(side -> side.centers).toList());
+    }
+
+    /** A side that acts without the database cannot know that another one takes it for dead, until it has the database again. */
+    private void watch(Side side) {
+        if (side.isOusted) {
+            side.isOusted = !side.hasDatabase
+                    || !side.centers.stream()
+                            .map(SimulatedInstance::mandate)
+                            .allMatch(mandate -> mandate.isDenied() || mandate.term() > oustingTerm);
+            return;
+        }
+        if (term(side) != 0) {
+            haveActed.add(side);
+        }
+        if (!side.hasDatabase
+                && side.centers.stream()
+                        .allMatch(center ->
+                                world.time.now() - Objects.requireNonNull(center.quorum).beatAt >= SILENCE_MILLIS)) {
+            silent.add(side);
+        }
+        for (Side other : world.cluster.sides) {
+            if (other != side && !other.isOusted && term(other) > term(side) && haveActed.contains(side) && silent.remove(side)) {
+                world.log("%s take %s for dead", other.centers, side.centers);
+                haveActed.remove(side);
+                side.isOusted = true;
+                oustingTerm = term(other);
+                other.partitions.forEach(partition -> world.invariants.goesOnWith(partition));
+            }
+        }
+    }
+
+    void rejoined(Side side, Side into) {
+        if (haveActed.contains(side)) {
+            haveActed.add(into);
+        }
+        if (silent.contains(side)) {
+            silent.add(into);
+        }
+    }
+
+    /** An instance has saved workers. */
+    void saved(SimulatedInstance instance) {
+        if (world.hasQuorum && world.cluster.sides.size() > 1) {
+            Set<UUID> voters = world.store.table.voters();
+            world.invariants.require(
+                    Invariant.ONE_SIDE_SAVES,
+                    world.cluster.sides.stream()
+                                    .filter(side -> side != instance.side)
+                                    .flatMap(side -> side.centers.stream())
+                                    .noneMatch(center -> voters.contains(center.process))
+                            || instance.side.centers.stream().anyMatch(center -> voters.contains(center.process)),
+                    () -> instance + " saves, but the voters are " + voters);
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.dispatch.engine.turn;
+
+import java.util.Objects;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.ArrayList;
+import dev.dispatch.engine.roster.Roster;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.HashMap;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import dev.dispatch.engine.turn.SimulatedClient.Call;
+import dev.dispatch.engine.turn.SimulatedCluster.Side;
+import dev.dispatch.engine.turn.SimulatedCluster.Partition;
+import dev.dispatch.engine.turn.SimulatedWorkers.Role;
+import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
+
+/**
+ * What may be expected of a worker since a call was acknowledged, or a turn began with its state. With a quorum, a promise binds each side
+ * that acts. It lapses only if the store lacks the change, and each copy with it is lost or out of reach; with {@code acknowledge=stored},
+ * that of a call never does. Without a quorum, it binds its own side until the next split or merge.
+ */
+final class Promises {
+    private static final class Promise {
+        final Side side;
+        final String name;
+
+        /** Null for a turn. */
+        final @Nullable Call call;
+
+        final Predicate<WorkerSnapshot> holds;
+        boolean mayEnd;
+
+        Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds) {
+            this.side = side;
+            this.name = name;
+            this.call = call;
+            this.holds = holds;
+            this.mayEnd = call == null || call == Call.TERMINATE || name.equals(Role.FINISHING.name());
+        }
+
+        boolean isKeptBy(@Nullable WorkerSnapshot worker) {
+            return worker == null || !worker.lives() ? mayEnd : holds.test(worker);
+        }
+    }
+
+    private final WorkerSimulation world;
+    private final List<Promise> promises = new ArrayList<>();
+
+    /** By key, when a roster was last loaded, or lost a copy for good. */
+    private final Map<Integer, Long> lapsedAt = new HashMap<>();
+
+    Promises(WorkerSimulation world) {
+        this.world = world;
+    }
+
+    /** A call may take effect from now on, also if it fails. */
+    void called(String name, Call call) {
+        promises.removeIf(promise -> promise.name.equals(name)
+                && ((call == Call.ENLIST && promise.mayEnd && promise.call != null)
+                        || (call == Call.RESUME && promise.call == Call.PAUSE)));
+        promises.forEach(promise -> promise.mayEnd |= call == Call.TERMINATE && promise.name.equals(name));
+    }
+
+    /** {@code asOf} is as {@link SimulatedCluster#submit} tells it. */
+    void add(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, long asOf) {
+        Promise promise = new Promise(side, name, call, holds);
+        if (isStored(promise) || !hasLapsed(name, asOf)) {
+            promises.removeIf(earlier -> call == null && earlier.call == null && earlier.name.equals(name));
+            promises.add(promise);
+        }
+    }
+
+    boolean hasLapsed(String name, long since) {
+        return lapsedAt.getOrDefault(world.key(name), 0L) >= since;
+    }
+
+    private boolean isStored(Promise promise) {
+        return world.acknowledgesStored && promise.call != null;
+    }
+
+    /** Of a roster, only the store and these copies count from now on. */
+    void lapse(int key, List<Roster> copies) {
+        lapsedAt.put(key, world.time.now());
+        promises.removeIf(promise -> world.key(promise.name) == key
+                && !isStored(promise)
+                && !promise.isKeptBy(world.store.row(promise.name))
+                && copies.stream().noneMatch(copy -> promise.isKeptBy(copy.find(promise.name))));
+    }
+
+    void clear() {
+        promises.clear();
+    }
+
+    void check(Side side, String name, @Nullable WorkerSnapshot worker) {
+        for (Promise promise : promises) {
+            if (promise.name.equals(name) && (world.hasQuorum || promise.side == side)) {
+                world.invariants.require(
+                        Invariant.ACKNOWLEDGED_CHANGE_STAYS,
+                        promise.isKeptBy(worker),
+                        () -> "%s of %s is undone in %s"
+                                .formatted(Objects.toString(promise.call, "A turn"), name, WorkerInvariants.describe(worker)));
+            }
+        }
+    }
+}

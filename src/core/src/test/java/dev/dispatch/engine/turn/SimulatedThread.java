@@ -1,0 +1,46 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.roster.Roster;
+import java.util.function.LongSupplier;
+
+/** Repeats a task of an instance. The task may block, and returns its next pause in milliseconds. */
+final class SimulatedThread {
+    private final VirtualTime time;
+    private final SimulatedInstance instance;
+    private final LongSupplier task;
+    private long nextAt = Roster.NEVER;
+    private boolean isBusy;
+
+    SimulatedThread(VirtualTime time, SimulatedInstance instance, LongSupplier task) {
+        this.time = time;
+        this.instance = instance;
+        this.task = task;
+    }
+
+    /** Ends the present or next pause. */
+    void wake() {
+        runIn(0);
+    }
+
+    private void runIn(long millis) {
+        long at = time.now() + millis;
+        if (at < nextAt) {
+            nextAt = at;
+            instance.after(millis, () -> {
+                if (nextAt == at && !isBusy) {
+                    run();
+                }
+            });
+        }
+    }
+
+    private void run() {
+        nextAt = Roster.NEVER;
+        isBusy = true;
+        long pause = task.getAsLong();
+        isBusy = false;
+        boolean wasWoken = nextAt != Roster.NEVER;
+        nextAt = Roster.NEVER;
+        runIn(wasWoken ? 0 : pause);
+    }
+}
