@@ -45,7 +45,7 @@ final class SimulatedAnswer<T extends @Nullable Object> extends CompletableFutur
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
         if (!isDone()) {
             time.await(done -> {
-                time.after(unit.toMillis(timeout), done);
+                time.briefly(unit.toMillis(timeout), done);
                 var unused = whenComplete((value, failure) -> done.run());
             });
         }

@@ -211,7 +211,7 @@ final class SimulatedCluster {
             Function<Partition, EntryProcessor<Integer, Roster, R>> command,
             ObjLongConsumer<R> answered,
             Runnable failed) {
-        Consumer<Runnable> reply = answer -> time.after(world.latency(), () -> time.when(sender::isAwake, answer));
+        Consumer<Runnable> reply = answer -> time.briefly(world.latency(), () -> time.when(sender::isAwake, answer));
         Runnable lost = () -> reply.accept(failed);
         Runnable arrive = () -> {
             if (!sender.isAlive || world.losesMessage()) {
@@ -234,7 +234,7 @@ final class SimulatedCluster {
                 replicateSoon(sender.side, partition);
             }
         };
-        time.after(world.latency(), () -> time.when(() -> !sender.isAlive || responds(sender.side, key), arrive));
+        time.briefly(world.latency(), () -> time.when(() -> !sender.isAlive || responds(sender.side, key), arrive));
     }
 
     private boolean responds(Side side, int key) {
@@ -246,7 +246,7 @@ final class SimulatedCluster {
     }
 
     private void replicateSoon(Side side, Partition partition) {
-        time.after(
+        time.briefly(
                 world.latency(),
                 () -> time.when(
                         () -> partition.unreplicated.isEmpty() || canReplicate(side, partition),
@@ -291,7 +291,7 @@ final class SimulatedCluster {
             if (partition.home == null && !side.centers.isEmpty()) {
                 partition.home = world.any(side.centers);
             }
-            time.after(
+            time.briefly(
                     world.random.nextInt(1_000),
                     () -> time.when(
                             () -> !sides.contains(side)
@@ -327,7 +327,7 @@ final class SimulatedCluster {
     void crash(SimulatedInstance center) {
         Side side = center.side;
         kill(center);
-        time.after(
+        time.briefly(
                 world.random.nextInt(DETECTION_MILLIS),
                 () -> time.when(() -> !side.isUnaware || !sides.contains(side), () -> drop(side, center)));
         restart(side);
@@ -337,7 +337,7 @@ final class SimulatedCluster {
  void restart(Side former) {
         restarts++;
         Supplier<Side> side = () -> sides.contains(former) ? former : main();
-        time.after(
+        time.briefly(
                 world.random.nextInt(DETECTION_MILLIS),
                 () -> time.when(() -> side.get().hasDatabase && !side.get().isUnaware, () -> {
                     restarts--;
@@ -481,7 +481,7 @@ final class SimulatedCluster {
         }
         int millis = world.hasQuorum ? world.random.nextInt(2 * DETECTION_MILLIS) : DETECTION_MILLIS;
         for (SimulatedInstance member : side.view) {
-            time.after(
+            time.briefly(
                     millis + (world.hasQuorum ? world.random.nextInt(DETECTION_MILLIS) : 0),
                     () -> time.when(
                             () -> side.centers.stream().allMatch(SimulatedInstance::isAwake),
@@ -510,7 +510,7 @@ final class SimulatedCluster {
             SimulatedInstance home = partition.home;
             for (int copies = world.random.nextInt(1, 3); copies > 0 && roster != null && home != null; copies--) {
                 Merge merge = new Merge(home, partition.key, roster); merging.add(merge);
-                time.after(world.random.nextInt(1_500), () -> send(merge));
+                time.briefly(world.random.nextInt(1_500), () -> send(merge));
             }
         }
         time.sleepUntil(merging::isEmpty);

@@ -89,7 +89,7 @@ final class SimulatedInstance {
         int skew = world.random.nextInt(world.skewMillis + 1) - world.skewMillis / 2;
         this.clock = () -> Instant.ofEpochMilli(time.now() + skew);
         this.kind = world.workers.kind(this);
-        this.stepping = new SimulatedThread(time, this, this::step);
+        this.stepping = new SimulatedThread(time, this::after, this::step);
         Rosters rosters = Stubs.of(
                 Rosters.class,
                 Map.of(
@@ -101,7 +101,7 @@ final class SimulatedInstance {
                 client(rosters),
                 this::isSuspended,
                 clock,
-                thread -> after(world.random.nextInt(3), () -> {
+                thread -> spawn(world.random.nextInt(3), () -> {
                     thread.run();
                     stepping.wake();
                 }),
@@ -253,15 +253,23 @@ final class SimulatedInstance {
         }
     }
 
-    /** Runs an action in this process: later if it is frozen, and never if it has ended. */
+    /** Runs an action in this process: later if it is frozen, and never if it has ended. The action must not block. */
     void after(long millis, Runnable action) {
-        time.after(
-                millis,
-                () -> time.when(this::isAwake, () -> {
-                    if (isAlive) {
-                        action.run();
-                    }
-                }));
+        time.briefly(millis, () -> time.when(this::isAwake, () -> {
+            if (isAlive) {
+                action.run();
+            }
+        }));
+    }
+
+    /** The same for an action that may block. */
+    void spawn(long millis, Runnable action) {
+        time.after(millis, () -> {
+            time.sleepUntil(this::isAwake);
+            if (isAlive) {
+                action.run();
+            }
+        });
     }
 
     /** Shuts down gracefully, and blocks until the process has ended. */

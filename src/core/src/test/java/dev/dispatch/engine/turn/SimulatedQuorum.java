@@ -55,8 +55,8 @@ final class SimulatedQuorum implements Peers {
                 .anyMatch(center -> center.process.getLeastSignificantBits() == pid);
         this.heartbeat = new Heartbeat(
                 self, world.store.instances(instance, () -> beatAt = time.now()), isRunning, time::nanos);
-        this.deciding = new SimulatedThread(time, instance, this::step);
-        this.beating = new SimulatedThread(time, instance, this::beat);
+        this.deciding = new SimulatedThread(time, instance::after, this::step);
+        this.beating = new SimulatedThread(time, instance::spawn, this::beat);
         this.quorum = new Quorum(this, heartbeat, true, time::nanos, deciding::wake, beating::wake);
         beating.wake();
         deciding.wake();

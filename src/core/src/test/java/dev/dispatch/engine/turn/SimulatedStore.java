@@ -98,7 +98,7 @@ final class SimulatedStore implements AutoCloseable {
         loops.put(instance, loop);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         flushed.put(instance, done);
-        instance.after(0, () -> step(instance, loop, status, done));
+        instance.spawn(0, () -> step(instance, loop, status, done));
     }
 
     private void step(SimulatedInstance instance, StoreLoop loop, StoreStatus status, CompletableFuture<Boolean> done) {
@@ -108,8 +108,7 @@ final class SimulatedStore implements AutoCloseable {
         if (pause == StoreLoop.DONE) {
             done.complete(true);
         } else {
-            instance.after(
-                    pause == 0 ? 0 : Math.max(pause, MIN_PAUSE_MILLIS), () -> step(instance, loop, status, done));
+            instance.spawn( pause == 0 ? 0 : Math.max(pause, MIN_PAUSE_MILLIS), () -> step(instance, loop, status, done));
         }
     }
 
@@ -131,7 +130,7 @@ final class SimulatedStore implements AutoCloseable {
     /** Blocks until an instance that stops has saved its rest, or gives up. */
     void flush(SimulatedInstance instance) {
         time.await(done -> {
-            time.after(FLUSH_MILLIS, done);
+            time.briefly(FLUSH_MILLIS, done);
             var unused = Objects.requireNonNull(flushed.get(instance)).thenRun(done);
         });
     }

@@ -1,19 +1,20 @@
 package dev.dispatch.engine.turn;
 
+import java.util.function.BiConsumer;
 import dev.dispatch.engine.roster.Roster;
 import java.util.function.LongSupplier;
 
-/** Repeats a task of an instance. The task may block, and returns its next pause in milliseconds. */
+/** Repeats a task of an instance. The task returns its next pause in milliseconds. */
 final class SimulatedThread {
     private final VirtualTime time;
-    private final SimulatedInstance instance;
+    private final BiConsumer<Long, Runnable> scheduler;
     private final LongSupplier task;
     private long nextAt = Roster.NEVER;
     private boolean isBusy;
 
-    SimulatedThread(VirtualTime time, SimulatedInstance instance, LongSupplier task) {
+    SimulatedThread(VirtualTime time, BiConsumer<Long, Runnable> scheduler, LongSupplier task) {
         this.time = time;
-        this.instance = instance;
+        this.scheduler = scheduler;
         this.task = task;
     }
 
@@ -26,7 +27,7 @@ final class SimulatedThread {
         long at = time.now() + millis;
         if (at < nextAt) {
             nextAt = at;
-            instance.after(millis, () -> {
+            scheduler.accept(millis, () -> {
                 if (nextAt == at && !isBusy) {
                     run();
                 }

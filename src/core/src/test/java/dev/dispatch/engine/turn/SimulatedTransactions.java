@@ -70,7 +70,7 @@ final class SimulatedTransactions {
         for (int count = world.random.nextInt(4); count > 0; count--) {
             written.add(row(account, world.any(List.of(Operation.values()))));
         }
-        time.after(world.random.nextInt(2_000), () -> {
+        time.briefly(world.random.nextInt(2_000), () -> {
             written.forEach(this::commit);
             locked.remove(account);
             world.cluster.active().stream()

@@ -14,6 +14,10 @@ import tools.jackson.databind.json.JsonMapper;
 /** The application of a simulation. Each state is unique, and knows the one that it was made from. */
 final class SimulatedWorkers {
     private static final long CRON_MILLIS = 3_000;
+
+    /** The store does not count losses, so a worker that ends the only instance is never paused. */
+    private static final int MAX_KILLED = 7;
+
     private static final Schedule RARE_IN_NEWER_VERSION = Schedule.every(Duration.ofSeconds(15));
     static final StateCodec<State> CODEC =
             new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(State.class));
@@ -67,7 +71,7 @@ final class SimulatedWorkers {
 
     private final WorkerSimulation world;
     private final VirtualTime time;
-    private final List<Origin> origins = new ArrayList<>();
+    private final List<Origin> origins = new ArrayList<>(); private int killed;
 
     SimulatedWorkers(WorkerSimulation world) {
         this.world = world;
@@ -126,7 +130,7 @@ final class SimulatedWorkers {
             case SLOW -> time.sleepInterruptibly(world.random.nextInt(4_000));
             case HANGING -> time.sleepInterruptibly(misbehaves ? 60_000 : 10);
             case STUCK -> time.sleep(misbehaves ? world.random.nextInt(20_000) : 10);
-            case KILLER -> world.cluster.crash(center);
+            case KILLER -> { if (++killed <= MAX_KILLED) { world.cluster.crash(center); } }
             default -> {
                 if (world.random.nextInt(4) == 0) {
                     time.sleepInterruptibly(world.random.nextInt(400));

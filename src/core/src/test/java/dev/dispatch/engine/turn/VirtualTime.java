@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import org.springframework.util.Assert;
 import java.util.concurrent.TimeUnit;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,8 +26,7 @@ final class VirtualTime {
     private static final Executor THREADS = Executors.newCachedThreadPool(Carrier::new);
 
     /** Runs an action, or wakes a blocked thread. */
-    private record Event(
-            long at, long order, Runnable action, @Nullable Semaphore sleeper) {}
+    private record Event(long at, long order, Runnable action, boolean mayBlock, @Nullable Semaphore sleeper) {}
 
     /** A thread whose interrupts happen in virtual time. */
     private static final class Carrier extends Thread {
@@ -50,7 +50,7 @@ final class VirtualTime {
     private volatile boolean isOver;
     private @Nullable Throwable failure;
     private long now = START;
-    private long order;
+    private long order; private boolean isInBriefEvent;
 
     long now() {
         return now;
@@ -97,45 +97,66 @@ final class VirtualTime {
                 return;
             }
             var unused = interrupted(); // a turn whose process or schedule ended may have left one
-            try {
-                event.action().run();
-            } catch (RuntimeException | Error e) {
-                fail(e);
-            }
+            execute(event);
         }
         ended.release();
     }
 
-    void after(long millis, Runnable action) {
+    private void execute(Event event) {
+        isInBriefEvent = !event.mayBlock();
+        try {
+            event.action().run();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        }
+        isInBriefEvent = false;
+    }
+
+    /** Like {@link #after}, for an action that never blocks. A waiting thread can run it, which saves two switches of threads. */
+    void briefly(long millis, Runnable action) {
         if (!isOver) {
-            events.add(new Event(now + millis, order++, action, null));
+            events.add(new Event(now + millis, order++, action, false, null));
         }
     }
 
-    /** Runs an action as soon as a condition holds, which it checks ten times a second. */
+    void after(long millis, Runnable action) {
+        if (!isOver) {
+            events.add(new Event(now + millis, order++, action, true, null));
+        }
+    }
+
+    /** Checks a condition ten times a second, and runs an action when it holds. The action must not block. */
     void when(BooleanSupplier condition, Runnable action) {
         if (condition.getAsBoolean()) {
             action.run();
         } else {
-            after(100, () -> when(condition, action));
+            briefly(100, () -> when(condition, action));
         }
     }
 
     /** Starts something, and blocks until it calls back. */
     void await(Consumer<Runnable> start) {
-        requireRunning();
-        Semaphore sleeper = new Semaphore(0);
+        requireRunning(); Assert.state(!isInBriefEvent, "A brief event blocks"); Semaphore sleeper = new Semaphore(0);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        var unused = done.thenRun(() -> events.add(new Event(now, order++, () -> {}, sleeper)));
+        var unused = done.thenRun(() -> events.add(new Event(now, order++, () -> {}, true, sleeper)));
         sleepers.add(sleeper);
         start.accept(() -> done.complete(true));
+        while (!isOver && !events.element().mayBlock()) {
+            now = events.element().at();
+            execute(events.remove());
+        }
+        if (!isOver && sleeper.equals(events.element().sleeper())) {
+            now = events.remove().at();
+            sleepers.remove(sleeper);
+            return;
+        }
         THREADS.execute(this::dispatch);
         sleeper.acquireUninterruptibly();
         requireRunning();
     }
 
     void sleep(long millis) {
-        await(wake -> after(millis, wake));
+        await(wake -> briefly(millis, wake));
     }
 
     void sleepUntil(BooleanSupplier condition) {
@@ -147,7 +168,7 @@ final class VirtualTime {
     /** Sleeps until the time is over or this thread is interrupted. */
     void sleepInterruptibly(long millis) {
         await(wake -> {
-            after(millis, wake);
+            briefly(millis, wake);
             var unused = ((Carrier) Thread.currentThread()).interrupt.thenRun(wake);
         });
     }

@@ -153,8 +153,7 @@ public final class WorkerSimulation {
  log("quorum: %s, one host: %s, stored: %s, skew: %d ms", hasQuorum, hasOneHost, acknowledgesStored, skewMillis);
  time.after(MAX_MILLIS, () -> time.fail(new IllegalStateException("The schedule does not end")));
  repeat(() -> 1_000, this::noticeDeadVoters);
-        cluster.coldStart(size);
-        roles.forEach(role -> time.after(0, () -> call(Call.ENLIST, role)));
+        cluster.coldStart(size); disturb(0); roles.forEach(role -> time.after(0, () -> call(Call.ENLIST, role)));
         repeat(() -> 1_000, invariants::checkProgress);
         int callMillis = any(List.of(500, 2_000, 10_000));
         repeat(() -> random.nextInt(callMillis), () -> call(any(List.of(Call.values())), any(roles)));
@@ -341,7 +340,7 @@ public final class WorkerSimulation {
         isUpset = true;
         while (!cluster.main().view.isEmpty() || cluster.restarts > 0) {
             for (SimulatedInstance center : cluster.active()) {
-                center.after(random.nextInt(1_000), () -> leave(center));
+                center.spawn(random.nextInt(1_000), () -> leave(center));
             }
             time.sleep(1_000);
         }
