@@ -76,18 +76,15 @@ record Greeting(Node node, @Nullable MemberTls tls) {
     }
 
     boolean isMember(Address address) {
-        return greet(address) == Answer.MEMBER;
+        return greet(address, socket -> Answer.NO_TLS) == Answer.MEMBER;
     }
 
     /** Also tells why a member of this cluster cannot be joined. */
     Answer ask(Address address) {
-        Answer answer = greet(address);
-        if (tls == null || answer != Answer.OTHER_TLS) {
-            return answer;
-        }
-        // A member that is overloaded ends a handshake, too. So does one that stops, but it has closed its port before
-        answer = greet(address);
-        return answer == Answer.OTHER_TLS ? call(address, socket -> greetPlainly(socket, address)) : answer;
+        Dialogue withoutTls = socket -> isOfThisCluster(socket, address) ? Answer.NO_TLS : Answer.NOBODY;
+        Answer answer = greet(address, withoutTls);
+        // A member also ends a handshake if it is overloaded, or stops
+        return answer == Answer.OTHER_TLS ? greet(address, withoutTls) : answer;
     }
 
     /** The reason to refuse the start after this answer; null if there is none. */
@@ -106,8 +103,16 @@ record Greeting(Node node, @Nullable MemberTls tls) {
                         .formatted(address));
     }
 
-    private Answer greet(Address address) {
-        return call(address, socket -> tls == null ? greetPlainly(socket, address) : greetSecurely(tls.secure(socket)));
+    /**
+     * Greets in plain text first: a member without TLS can leave a handshake unanswered, like a frozen one.
+     *
+     * @param withoutTls continues if this member has TLS, and the other has not
+     */
+    private Answer greet(Address address, Dialogue withoutTls) {
+        Answer answer = call(address, socket -> greetPlainly(socket, withoutTls));
+        return tls != null && answer == Answer.OTHER_TLS
+                ? call(address, socket -> greetSecurely(tls.secure(socket)))
+                : answer;
     }
 
     private Answer call(Address address, Dialogue dialogue) {
@@ -134,7 +139,7 @@ record Greeting(Node node, @Nullable MemberTls tls) {
         }
     }
 
-    private Answer greetPlainly(Socket socket, Address address) throws IOException {
+    private Answer greetPlainly(Socket socket, Dialogue withoutTls) throws IOException {
         byte[] answer = exchangeGreetings(socket);
         if (Arrays.equals(answer, SECURE)) {
             byte[] own = answerWithoutTls(node.getConfig().getClusterName());
@@ -146,10 +151,7 @@ record Greeting(Node node, @Nullable MemberTls tls) {
         if (!Arrays.equals(answer, PLAIN)) {
             return Answer.SILENCE;
         }
-        if (tls == null) {
-            return Answer.MEMBER;
-        }
-        return isOfThisCluster(socket, address) ? Answer.NO_TLS : Answer.NOBODY;
+        return tls == null ? Answer.MEMBER : withoutTls.hold(socket);
     }
 
     private static byte[] exchangeGreetings(Socket socket) throws IOException {

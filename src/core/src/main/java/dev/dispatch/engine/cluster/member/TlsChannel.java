@@ -85,6 +85,17 @@ final class TlsChannel {
         channel.outboundPipeline().wakeup();
     }
 
+    /** Ends a failed handshake at once. The socket closes only when both I/O threads wake, and the peer would take this member for frozen. */
+    private void hangUp(Throwable failure) {
+        try {
+            if (!established) {
+                channel.socket().shutdownOutput();
+            }
+        } catch (IOException closed) {
+            failure.addSuppressed(closed);
+        }
+    }
+
     /** Room for two records, or for the largest that the JDK accepts. */
     private int bufferSize() {
         return 2 * engine.getSession().getPacketBufferSize();
@@ -99,6 +110,11 @@ final class TlsChannel {
         @Override
         public void handlerAdded() {
             initSrcBuffer(bufferSize());
+        }
+
+        @Override
+        public void interceptError(Throwable failure) {
+            hangUp(failure);
         }
 
         @Override
@@ -164,6 +180,11 @@ final class TlsChannel {
         @Override
         public void handlerAdded() {
             initDstBuffer(bufferSize());
+        }
+
+        @Override
+        public void interceptError(Throwable failure) {
+            hangUp(failure);
         }
 
         @Override

@@ -1,8 +1,10 @@
 package dev.dispatch.engine.cluster.member;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -103,6 +105,19 @@ class MemberTlsTests {
         assertRefused(KEY, "dispatch.cluster.tls is true, but false at the instance at [127.0.0.1]:%d;");
 
         assertThat(running.getCluster().getMembers()).hasSize(1);
+    }
+
+    /** A member without TLS closes the connection only when its I/O threads have other work. */
+    @Test
+    void memberWithoutTlsIsNotSentAHandshake() throws IOException {
+        start(null);
+        try (Relay relay = new Relay(members.port())) {
+            Config config = members.config(Map.of("dispatch.cluster.members", relay.address()));
+
+            assertThatExceptionOfType(StartRefusedException.class).isThrownBy(() -> members.start(config, KEY, null));
+
+            assertThat(relay.traffic()).startsWith("HZC").doesNotContain("HZX");
+        }
     }
 
     @Test
