@@ -100,7 +100,7 @@ final class Instance {
         return send(call).join().text();
     }
 
-    /** The addresses of the members that it counts, the oldest first. */
+    /** The addresses of the members that may hold workers, the oldest first. A new member may not until it is admitted. */
     List<String> members() {
         return List.of(ask("members").split(" "));
     }

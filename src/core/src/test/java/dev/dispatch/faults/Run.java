@@ -188,7 +188,7 @@ final class Run {
         row.add(GOES_ON, awaitGoingOn(fault, List.of(instances)) - fault, NO_PAUSE);
         Instance newcomer = cluster.start(network.add());
         cluster.await(newcomer + "  was ready", newcomer::isReady);
-        row.require(newcomer.members().size() == instances.size() + 1, "a second cluster");
+        row.require(newcomer.members().size() >= instances.size(), "a second cluster");
         long whole = cluster.awaitWhole();
         row.add(WHOLE, whole - start);
         row.add(LONGEST_PAUSE, turns.longestPause(fault, whole), NO_PAUSE);
