@@ -112,9 +112,7 @@ final class Mandates {
             world.invariants.require(
                     Invariant.ONE_SIDE_SAVES,
                     world.cluster.sides.stream()
-                                    .filter(side -> side != instance.side)
-                                    .flatMap(side -> side.centers.stream())
-                                    .noneMatch(center -> voters.contains(center.process))
+                                    .filter(side -> side != instance.side && term(side) != 0) .flatMap(side -> side.centers.stream()) .noneMatch(center -> voters.contains(center.process) && center.mandate().mayUseStore())
                             || instance.side.centers.stream().anyMatch(center -> voters.contains(center.process)),
                     () -> instance + " saves, but the voters are " + voters);
         }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.roster.WorkerLookup;
 import java.util.Objects;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.ArrayList;
@@ -29,9 +30,9 @@ final class Promises {
         final @Nullable Call call;
 
         final Predicate<WorkerSnapshot> holds;
-        boolean mayEnd;
+        final long enlistedAt; boolean mayEnd;
 
-        Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds) {
+ Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, long enlistedAt) { this.enlistedAt = enlistedAt;
             this.side = side;
             this.name = name;
             this.call = call;
@@ -40,8 +41,12 @@ final class Promises {
         }
 
         boolean isKeptBy(@Nullable WorkerSnapshot worker) {
-            return worker == null || !worker.lives() ? mayEnd : holds.test(worker);
-        }
+            return worker == null || !worker.lives() ? mayEnd : holds.test(worker); }
+
+ /** A copy from before the enlistment lacks the change, although nothing in it is wrong. */
+ boolean isIn(Roster copy) { return enlistedAt(copy, name) >= enlistedAt && isKeptBy(copy.find(name)); }
+
+ boolean isIn(@Nullable WorkerSnapshot row) { return row != null && row.enlistedAt() >= enlistedAt && isKeptBy(row); }
     }
 
     private final WorkerSimulation world;
@@ -64,14 +69,19 @@ final class Promises {
 
     /** {@code asOf} is as {@link SimulatedCluster#submit} tells it. */
     void add(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, long asOf) {
-        Promise promise = new Promise(side, name, call, holds);
+        Promise promise = new Promise(side, name, call, holds, enlistedAt(side.partitions.get(world.key(name)).backup.getValue(), name));
         if (isStored(promise) || !hasLapsed(name, asOf)) {
             promises.removeIf(earlier -> call == null && earlier.call == null && earlier.name.equals(name));
             promises.add(promise);
         }
     }
 
-    boolean hasLapsed(String name, long since) {
+    private static long enlistedAt(@Nullable Roster roster, String name) {
+ WorkerLookup found = roster == null ? WorkerLookup.UNKNOWN : roster.lookUp(name);
+ return found.worker() != null ? found.worker().enlistedAt() : found.tombstone() != null ? found.tombstone().enlistedAt() : 0;
+ }
+
+ boolean hasLapsed(String name, long since) {
         return lapsedAt.getOrDefault(world.key(name), 0L) >= since;
     }
 
@@ -84,8 +94,8 @@ final class Promises {
         lapsedAt.put(key, world.time.now());
         promises.removeIf(promise -> world.key(promise.name) == key
                 && !isStored(promise)
-                && !promise.isKeptBy(world.store.row(promise.name))
-                && copies.stream().noneMatch(copy -> promise.isKeptBy(copy.find(promise.name))));
+                && !promise.isIn(world.store.row(promise.name))
+                && copies.stream().noneMatch(promise::isIn));
     }
 
     void clear() {

@@ -153,6 +153,9 @@ final class SimulatedCluster {
 
     final List<Side> sides = new ArrayList<>();
 
+ /** Each center that has ever started. */
+ final List<SimulatedInstance> all = new ArrayList<>();
+
     final List<Merge> merging = new ArrayList<>();
 
     long splitAt;
@@ -274,13 +277,11 @@ final class SimulatedCluster {
     void join(Side side) {
         SimulatedInstance center = new SimulatedInstance(world, side);
         world.log("%s joins %s", center, side.view);
-        admit(side, List.of(center));
+        all.add(center); admit(side, center);
         center.start();
     }
 
-    private void admit(Side side, List<SimulatedInstance> centers) {
-        side.centers.addAll(centers);
-        side.view.addAll(centers);
+    private void admit(Side side, SimulatedInstance center) { side.centers.add(center); side.view.add(center);
         repair(side);
     }
 
@@ -391,7 +392,7 @@ final class SimulatedCluster {
 
     /** Hands the copies of a center over, and ends it. */
     void leave(SimulatedInstance center) {
-        time.sleepUntil(() -> !center.isAlive || (center.side.isSettled() && center.isAwake()));
+        time.sleepUntil(() -> !center.isAlive || (center.side.isSettled() && center.isAwake() && !center.isMerging()));
         if (center.isAlive) {
             world.log("%s leaves", center);
             Side side = center.side;
@@ -489,31 +490,47 @@ final class SimulatedCluster {
         }
     }
 
-    /** One side is reset, and joins another. Blocks until each of its rosters is merged, in any order, and some twice. */
+    /** One side is reset, and its centers join another one by one. Blocks until each of its rosters is merged, in any order, and some twice. */
     void merge(Side side, Side into) {
         time.sleepUntil(() -> Stream.of(side, into).allMatch(each -> each.isSettled() && !each.isOusted)
-                && side.centers.stream().allMatch(SimulatedInstance::responds));
+                && side.centers.stream().allMatch(SimulatedInstance::responds) && (world.hasQuorum || restarts == 0));
         world.log("%s rejoin %s", side.centers, into.centers);
         side.partitions.forEach(partition -> replicate(side, partition));
         world.invariants.rejoined(side, into);
         sides.remove(side);
-        for (SimulatedInstance center : side.centers) {
-            center.side = into;
-            center.id = world.newId();
-            center.merges++;
-            center.suspendedUntil = Math.min(center.suspendedUntil, time.now() + 100);
-        }
         into.isOutnumbered = false;
-        admit(into, side.centers);
-        for (Partition partition : side.partitions) {
-            Roster roster = partition.backup.getValue();
-            SimulatedInstance home = partition.home;
-            for (int copies = world.random.nextInt(1, 3); copies > 0 && roster != null && home != null; copies--) {
-                Merge merge = new Merge(home, partition.key, roster); merging.add(merge);
-                time.briefly(world.random.nextInt(1_500), () -> send(merge));
+        int spread = world.hasQuorum ? world.any(List.of(1, 100, 3_000)) : 1;
+        for (SimulatedInstance center : side.centers) {
+            List<Merge> merges = new ArrayList<>();
+            for (int key : center.own()) {
+                Roster roster = side.partitions.get(key).backup.getValue();
+                if (roster != null) {
+                    merges.addAll(Collections.nCopies(world.random.nextInt(1, 3), new Merge(center, key, roster)));
+                }
             }
+            merging.addAll(merges);
+            reset(center);
+            center.after(world.random.nextInt(spread), () -> {
+                world.log("%s has rejoined", center);
+                center.side = into;
+                admit(into, center);
+                merges.forEach(merge -> time.briefly(world.random.nextInt(1_500), () -> send(merge)));
+            });
         }
-        time.sleepUntil(merging::isEmpty);
+        time.sleepUntil(() -> merging.isEmpty() && side.centers.stream().noneMatch(SimulatedInstance::isMerging));
+    }
+
+    /** Until it has rejoined, a center is alone under a new id, and has no rosters. */
+    private void reset(SimulatedInstance center) {
+        Side alone = new Side(center.side.partitions.size());
+        alone.hasDatabase = center.side.hasDatabase;
+        center.side = alone;
+        center.id = world.newId();
+        center.merges++;
+        center.suspendedUntil = Math.min(center.suspendedUntil, time.now() + 100);
+        alone.centers.add(center);
+        alone.view.add(center);
+        alone.noticeMembers(time.now());
     }
 
     /** With a quorum, the copy ends with its center. Without one, it arrives all the same. */

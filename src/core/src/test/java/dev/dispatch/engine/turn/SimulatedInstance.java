@@ -143,7 +143,7 @@ final class SimulatedInstance {
     }
 
     boolean isMerging() {
-        return world.cluster.merging.stream().anyMatch(merge -> merge.from() == this);
+        return isAlive && (!world.cluster.sides.contains(side) || world.cluster.merging.stream().anyMatch(merge -> merge.from() == this));
     }
 
     RosterClient client(Rosters rosters) {
@@ -282,7 +282,7 @@ final class SimulatedInstance {
             awaitDrained(INTERRUPTION_MILLIS);
         }
         isStopped = true;
-        hasDrained = isAlive && loop.haveTurnsEnded();
+        hasDrained = isAlive && loop.haveTurnsEnded() && !mandate().isDenied();
         world.invariants.stopped(this);
         world.store.flush(this);
  if (quorum != null && isAlive) { quorum.stop(); }

@@ -50,9 +50,7 @@ final class SimulatedQuorum implements Peers {
                 host,
                 "",
                 instance.process.getLeastSignificantBits());
-        LongPredicate isRunning = pid -> world.cluster.sides.stream()
-                .flatMap(side -> side.centers.stream())
-                .anyMatch(center -> center.process.getLeastSignificantBits() == pid);
+        LongPredicate isRunning = pid -> world.cluster.all.stream().anyMatch(center -> center.isAlive && center.process.getLeastSignificantBits() == pid);
         this.heartbeat = new Heartbeat(
                 self, world.store.instances(instance, () -> beatAt = time.now()), isRunning, time::nanos);
         this.deciding = new SimulatedThread(time, instance::after, this::step);

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import java.util.Collections;
 import java.util.Set;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
@@ -109,7 +110,8 @@ public final class WorkerSimulation {
         this.random = new SplittableRandom(seed);
         this.planted = planted;
         this.trace = trace;
-        this.faults = some(Fault.values());
+        this.faults = new ArrayList<>(some(Fault.values()));
+ if (random.nextBoolean()) { faults.addAll(Collections.nCopies(faults.size(), Fault.SPLIT)); }
         this.roles = some(Role.values());
         this.hasQuorum = random.nextInt(6) > 0;
  this.hasOneHost = random.nextBoolean();
