@@ -67,6 +67,9 @@ public final class Quorum {
     /** The highest term before this instance last lost its own; 0 if it has one, or its rosters are retired. */
     private long lostTerm;
 
+    /** The epoch in which this instance found no voter among the members; 0 if it finds one. */
+    private long strandedIn;
+
     /** Whether others may have gone on without this instance since then. */
     private boolean wasApart;
 
@@ -227,6 +230,12 @@ public final class Quorum {
         electorate.retain(members.values().stream().map(Peer::process).collect(Collectors.toSet()));
         Set<UUID> together = together();
         boolean isMajority = electorate.isMajority(together);
+        long epoch = electorate.hasVoter(together) ? 0 : electorate.voters().epoch();
+        if (epoch > strandedIn) {
+            // An instance can hold copies although it has never had a term
+            lostTerm = (epoch + 1) * TERMS_PER_EPOCH - 1;
+        }
+        strandedIn = epoch;
         Roll roll = heartbeat.roll();
         // After a freeze, the first attempt may fail only because its connection is gone
         boolean isInformed =
