@@ -1,5 +1,6 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.roster.WorkerRoster.Steering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -31,11 +32,7 @@ class WorkerMergeTests {
                 .isEqualTo(Roster.merge(withAda(), held).nextDueAt());
     }
 
-    private static WorkerRoster withoutAda() {
-        WorkerRoster roster = withAda();
-        roster.terminate(new UUID(0, 2), WorkerSelection.named(List.of("Ada")), NOW);
-        return roster;
-    }
+    private static WorkerRoster withoutAda() { return terminated(withAda()); }
 
     /** An owner may get the same object twice, and its backup gets two copies. */
     @Test
@@ -45,5 +42,74 @@ class WorkerMergeTests {
         WorkerRoster backup = Roster.merge(Roster.merge(withAda(), withoutAda()), withoutAda());
 
         assertThat(backup.position()).isEqualTo(owner.position());
+    }
+
+    /** As a side loads it in a term, from a store that has Ada. */
+    private static WorkerRoster loadedIn(long term) {
+        WorkerRoster roster = WorkerRoster.stored(term * 100);
+        roster.enter(term);
+        withAda().living().forEach(roster::restore);
+        return roster;
+    }
+
+    private static WorkerRoster steered(WorkerRoster roster, Steering steering, long now) {
+        roster.steer(new UUID(1, now), WorkerSelection.named(List.of("Ada")), steering, now);
+        return roster;
+    }
+
+    private static WorkerRoster terminated(WorkerRoster roster) {
+        roster.terminate(new UUID(0, 2), WorkerSelection.named(List.of("Ada")), NOW);
+        return roster;
+    }
+
+    private static String ada(Roster roster) {
+        WorkerSnapshot ada = roster.find("Ada");
+        return ada == null ? "gone" : WorkerEntry.of(ada).paused() ? "paused" : "running";
+    }
+
+    private static List<String> adaInBothOrders(WorkerRoster a, WorkerRoster b) {
+        return List.of(ada(Roster.merge(a, b)), ada(Roster.merge(b, a)));
+    }
+
+    @Test
+    void copyThatWentOnInALaterTermIgnoresWhatTheOtherSideDid() {
+        WorkerRoster acting = loadedIn(1);
+        acting.enter(2);
+        assertThat(adaInBothOrders(acting, terminated(loadedIn(1)))).containsOnly("running");
+    }
+
+    @Test
+    void changeOfALaterTermWinsAgainstALaterClockAndAnEnd() {
+        WorkerRoster acting = steered(loadedIn(2), Steering.PAUSE, NOW + 1);
+        assertThat(adaInBothOrders(acting, steered(loadedIn(1), Steering.RESUME, NOW + 5_000)))
+                .containsOnly("paused");
+        assertThat(adaInBothOrders(acting, terminated(loadedIn(1)))).containsOnly("paused");
+    }
+
+    @Test
+    void loadedCopyGetsTheChangesThatTheStoreLacked() {
+        assertThat(adaInBothOrders(loadedIn(2), steered(loadedIn(1), Steering.PAUSE, NOW + 1)))
+                .containsOnly("paused");
+        assertThat(adaInBothOrders(loadedIn(2), terminated(loadedIn(1)))).containsOnly("gone");
+    }
+
+    @Test
+    void refreshedCopyKeepsOnlyUnsavedWorkersThatTheStoreLacks() {
+        WorkerRoster empty = WorkerRoster.stored(200);
+        empty.enter(2);
+        assertThat(ada(loadedIn(1).refreshed(empty))).isEqualTo("gone");
+        assertThat(ada(steered(loadedIn(1), Steering.PAUSE, NOW + 1).refreshed(empty)))
+                .isEqualTo("paused");
+    }
+
+    @Test
+    void retiredCopyIsStaleUntilItMeetsALaterOne() {
+        WorkerRoster retired = loadedIn(2);
+        retired.retire(1);
+        assertThat(retired.isStale()).isFalse();
+        retired.retire(2);
+        assertThat(Roster.merge(retired, loadedIn(1)).isStale()).isTrue();
+        assertThat(Roster.merge(retired, loadedIn(3)).isStale()).isFalse();
+        assertThat(retired.refreshed(loadedIn(3)).isStale()).isFalse();
     }
 }
