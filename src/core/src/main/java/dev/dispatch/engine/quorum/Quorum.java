@@ -41,6 +41,9 @@ public final class Quorum {
     /** After such a pause of this process, another may have taken it for dead. */
     private static final Duration FREEZE = DeathWatch.SILENCE.dividedBy(2);
 
+    /** How long an instance that Hazelcast has reset for a merge waits for the other voters. They rejoin one by one. */
+    private static final Duration REUNION = Duration.ofSeconds(10);
+
     private static final Logger log = LoggerFactory.getLogger(Quorum.class);
 
     private final UUID self;
@@ -76,6 +79,8 @@ public final class Quorum {
     /** Only a heartbeat that begins after this time tells what has happened during a freeze. */
     private long wokeAt;
 
+    private long resetAt;
+
     /** Identifies the round or retirement that is under way; null if none is. */
     private @Nullable Object pending;
 
@@ -109,7 +114,7 @@ public final class Quorum {
         this.wake = wake;
         this.beatNow = beatNow;
         observedAt = doubtedAt = retryAt = recordedAt = nanoTime.getAsLong();
-        wokeAt = observedAt - TimeUnit.DAYS.toNanos(1);
+        wokeAt = resetAt = observedAt - TimeUnit.DAYS.toNanos(1);
     }
 
     /** Knows of each member that was lost before the call. */
@@ -129,7 +134,10 @@ public final class Quorum {
         members.forEach((id, peer) -> {
             if (!present.containsKey(id) && !electorate.hasResigned(peer.process())) {
                 doubt();
-                wasApart |= peer.process().equals(self);
+                if (peer.process().equals(self)) {
+                    wasApart = true;
+                    resetAt = now;
+                }
             }
         });
         if (now - observedAt > FREEZE.toNanos()) {
@@ -209,7 +217,10 @@ public final class Quorum {
     }
 
     private boolean isReady() {
-        return !peers.isMerging() && !mustRetire() && !electorate.hasResigned(self);
+        // A reset drops all backups, so a voter that is still on its way has the only copies of its rosters
+        boolean awaitsVoters = nanoTime.getAsLong() - resetAt < REUNION.toNanos()
+                && !electorate.missing(together()).isEmpty();
+        return !peers.isMerging() && !awaitsVoters && !mustRetire() && !electorate.hasResigned(self);
     }
 
     /** The rosters of an instance that was left out lack what the others have done. The store has that, even if they have ended. */

@@ -41,8 +41,8 @@ final class SimulatedCluster {
     private record Change(
             SimulatedInstance sender, EntryProcessor<Integer, Roster, ?> command, Runnable replicated, Runnable lost) {}
 
-    /** A copy on its way from a center that has rejoined. */
-    record Merge(SimulatedInstance from, int key, Roster roster) {}
+    /** A copy on its way from a center that rejoins; {@code hasActed} is about its former side. */
+    record Merge(SimulatedInstance from, int key, Roster roster, boolean hasActed) {}
 
     /** {@link LoadRoster} with a copy for each replica. */
     record Load(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
@@ -498,14 +498,14 @@ final class SimulatedCluster {
         side.partitions.forEach(partition -> replicate(side, partition));
         world.invariants.rejoined(side, into);
         sides.remove(side);
-        into.isOutnumbered = false;
+        into.isOutnumbered = false; boolean hasActed = Mandates.term(side) != 0;
         int spread = world.hasQuorum ? world.any(List.of(1, 100, 3_000)) : 1;
         for (SimulatedInstance center : side.centers) {
             List<Merge> merges = new ArrayList<>();
             for (int key : center.own()) {
                 Roster roster = side.partitions.get(key).backup.getValue();
                 if (roster != null) {
-                    merges.addAll(Collections.nCopies(world.random.nextInt(1, 3), new Merge(center, key, roster)));
+                    merges.addAll(Collections.nCopies(world.random.nextInt(1, 3), new Merge(center, key, roster, hasActed)));
                 }
             }
             merging.addAll(merges);

@@ -379,10 +379,11 @@ final class WorkerInvariants {
         goesOnWith(partition);
     }
 
-    /** Only this copy and the store count from now on. */
+    /** Only this copy, the store, and the copies of an acting side that rejoins count from now on. */
     void goesOnWith(Partition partition) {
         kills = 0;
-        promises.lapse(partition.key, Stream.ofNullable(partition.backup.getValue()).toList());
+        Stream<Roster> merging = world.cluster.merging.stream().filter(merge -> merge.key() == partition.key && merge.hasActed()).map(Merge::roster);
+ promises.lapse(partition.key, Stream.concat(Stream.ofNullable(partition.backup.getValue()), merging).toList());
     }
 
     /** The last copy that a side had of a roster is gone. */

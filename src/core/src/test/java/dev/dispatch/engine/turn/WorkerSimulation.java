@@ -38,6 +38,7 @@ import org.springframework.util.unit.DataSize;
 public final class WorkerSimulation {
     private static final long FAULTS_MILLIS = 60_000;
     private static final long QUIET_MILLIS = 15_000;
+ private static final long REUNION_MILLIS = 10_000;
  private static final long MAX_MILLIS = 600_000;
 
     private enum Fault {
@@ -359,13 +360,14 @@ public final class WorkerSimulation {
     long calmSince() {
         return isUpset || leavers.stream().anyMatch(center -> center.isAlive) ? time.now() : Math.max(disturbedUntil, bereftAt); }
 
-    /** Fewer than half of the voters must wait until the others are known to be dead. */
-    private void noticeDeadVoters() {
-        long patience = hasOneHost ? 3_000 : Mandates.SILENCE_MILLIS;
+    /** Fewer than half of the voters must wait until the others are known to be dead. After a merge, all wait for a missing one. */
+ private void noticeDeadVoters() {
+        long patience = hasOneHost ? REUNION_MILLIS : Mandates.SILENCE_MILLIS;
         if (hasQuorum && time.now() - Math.max(disturbedUntil, cluster.crashedAt) < patience) {
             Set<UUID> voters = store.table.voters();
             long living = cluster.main().centers.stream().filter(center -> voters.contains(center.process)).count();
-            bereftAt = 2 * living < voters.size() ? time.now() : bereftAt;
+            boolean hasRejoined = time.now() - cluster.dividedUntil < REUNION_MILLIS;
+ bereftAt = (hasRejoined ? living : 2 * living) < voters.size() ? time.now() : bereftAt;
         }
     }
 
