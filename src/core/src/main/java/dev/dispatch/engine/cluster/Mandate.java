@@ -4,7 +4,7 @@ package dev.dispatch.engine.cluster;
  * Whether this instance may take turns and acknowledge changes. With a store, only one side of a split may.
  *
  * @param term higher than that of any instance that this one has lost; 0 without a store, and unless it is granted
- * @param epoch of the list of voters, which each save checks; 0 while the database does not know of a loss yet
+ * @param epoch of the list of voters, which each save checks; 0 while the database does not know of a loss, or of this instance
  * @param reason why it is denied, and the remedy; else empty
  */
 public record Mandate(State state, long term, long epoch, String reason) {

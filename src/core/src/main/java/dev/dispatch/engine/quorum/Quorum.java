@@ -383,7 +383,9 @@ public final class Quorum {
             log.info("This instance takes turns and changes{}", wasGranted ? " again" : "");
         }
         wasGranted = true;
-        boolean isRecorded = electorate.missing(together()).isEmpty();
+        // The loss of an instance that is no voter changes no epoch, so nothing would fence its saves
+        boolean isRecorded = electorate.missing(together()).isEmpty()
+                && (electorate.isVoter(self) || !holders().contains(self));
         mandate = new Mandate(
                 Mandate.State.GRANTED, term, isRecorded ? electorate.voters().epoch() : 0, "");
     }
