@@ -2,7 +2,9 @@ package dev.dispatch.starter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.jayway.jsonpath.JsonPath;
 import com.sun.net.httpserver.HttpServer;
 import dev.dispatch.testing.FreePorts;
 import java.io.IOException;
@@ -15,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +35,11 @@ import org.springframework.web.client.RestClient;
 class ExampleIT {
     private static final int SITES = 20;
 
-    private final Path folder;
+    @TempDir
+    static Path folder;
+
+    private final int port = FreePorts.first();
+    private final UUID password = UUID.randomUUID();
     private final List<Program> instances = new ArrayList<>();
     private final HttpServer watched;
 
@@ -41,8 +49,7 @@ class ExampleIT {
     private final Set<String> present = ConcurrentHashMap.newKeySet();
     private final Set<String> checkedTwiceAtOnce = ConcurrentHashMap.newKeySet();
 
-    ExampleIT(@TempDir Path folder) throws IOException {
-        this.folder = folder;
+    ExampleIT() throws IOException {
         this.watched = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     }
 
@@ -68,8 +75,8 @@ class ExampleIT {
         watched.stop(0);
     }
 
-    @Test
-    void everySiteIsStillWatchedWhenAnInstanceIsKilled() throws Exception {
+    @BeforeAll
+    static void buildWithACloneAndWithARelease() throws Exception {
         Path clone = folder.resolve("dispatch");
         Path release = folder.resolve("release");
         Program.start(
@@ -83,27 +90,26 @@ class ExampleIT {
                 .awaitExit(0);
         Maven maven = Maven.withoutDispatch(folder.resolve("repository"));
         maven.run(clone, "-Dmaven.test.skip=true", "install");
-        int port = FreePorts.first();
-        buildAndStart(maven, "installed", "", port);
+        build(maven, "installed", "");
 
         maven.run(clone, "-Dmaven.test.skip=true", "-Drelease.folder=" + release, "-pl", "src/bundle", "-am", "deploy");
         assertComplete(
                 release.resolve("dev/dispatch/dispatch-spring-boot-starter").resolve(Maven.VERSION));
         String repository = "<repositories><repository><id>dispatch</id><url>%s</url></repository></repositories>"
                 .formatted(release.toUri());
-        buildAndStart(Maven.withoutDispatch(folder.resolve("another-repository")), "released", repository, port + 1);
+        build(Maven.withoutDispatch(folder.resolve("another-repository")), "released", repository);
+    }
+
+    @Test
+    void everySiteIsStillWatchedWhenAnInstanceIsKilled() throws Exception {
+        start("installed", port);
+        start("released", port + 1);
 
         for (Program instance : instances) {
             instance.awaitOutput("Started WatchApplication");
         }
         for (int site = 0; site < SITES; site++) {
-            RestClient.create()
-                    .post()
-                    .uri("http://localhost:%d/sites?name=Site%d&url=http://localhost:%d/%d"
-                            .formatted(
-                                    port + site % 2, site, watched.getAddress().getPort(), site))
-                    .retrieve()
-                    .toBodilessEntity();
+            watch(port + site % 2, site, watched.getAddress().getPort());
         }
         awaitChecks();
 
@@ -112,13 +118,87 @@ class ExampleIT {
         assertThat(checkedTwiceAtOnce).isEmpty();
     }
 
-    /** Builds a copy of the example, whose pom gets {@code repositories}. The instances of all copies share one store. */
-    private void buildAndStart(Maven maven, String name, String repositories, int port) throws Exception {
+    @Test
+    void containersFindEachOtherByTheDatabaseAndTakeOverTheSitesOfOneThatStops() throws Exception {
+        assumeTrue(succeeds("docker version"), "Needs a Docker engine: run Maven through .ci/engine");
+        try {
+            compose("up --build --detach --scale watch=2");
+            List<String> containers = compose("ps -q watch").lines().toList();
+            for (String container : containers) {
+                await().atMost(Duration.ofMinutes(3))
+                        .pollInterval(Duration.ofSeconds(1))
+                        .until(
+                                () -> shell(
+                                        "docker inspect -f '{{.State.Health.Status}} {{.RestartCount}}' " + container),
+                                "healthy 0\n"::equals);
+            }
+            int staying = Integer.parseInt(shell("docker port %s 8080 | cut -d : -f 2".formatted(containers.get(1)))
+                    .strip());
+            for (int site = 0; site < SITES; site++) {
+                watch(staying, site, 8080); // each container checks itself
+            }
+            await().untilAsserted(
+                            () -> assertThat(checkers(staying)).hasSize(SITES).contains("Gotham", "Metropolis"));
+
+            shell("docker stop " + containers.get(0));
+
+            assertThat(shell("docker inspect -f {{.State.ExitCode}} " + containers.get(0)))
+                    .isEqualTo("143\n");
+            await().untilAsserted(() -> assertThat(checkers(staying))
+                    .hasSize(SITES)
+                    .matches(names -> Set.copyOf(names).size() == 1));
+        } finally {
+            System.out.println(compose("logs --tail 40 watch"));
+            compose("down --volumes --rmi local");
+        }
+    }
+
+    /** Runs Compose v2, or v1 where v2 is not installed. */
+    private String compose(String arguments) throws IOException, InterruptedException {
+        String compose = succeeds("docker compose version") ? "docker compose" : "docker-compose";
+        return shell("DATABASE_PASSWORD=%s WATCH_PORTS=%d-%d %s -p watch-%d %s"
+                .formatted(password, port, port + 9, compose, port, arguments));
+    }
+
+    private static boolean succeeds(String command) throws IOException, InterruptedException {
+        return shell(command + " >/dev/null 2>&1; echo $?").equals("0\n");
+    }
+
+    private static String shell(String command) throws IOException, InterruptedException {
+        return Program.start(folder.resolve("installed"), List.of("sh", "-c", command))
+                .awaitExit(0);
+    }
+
+    private static void watch(int instance, int site, int server) {
+        RestClient.create()
+                .post()
+                .uri("http://localhost:%d/sites?name=Site%d&url=http://localhost:%d/%d"
+                        .formatted(instance, site, server, site))
+                .retrieve()
+                .toBodilessEntity();
+    }
+
+    /** The instance of each site that has been checked. */
+    private static List<String> checkers(int instance) {
+        String sites = RestClient.create()
+                .get()
+                .uri("http://localhost:%d/sites".formatted(instance))
+                .retrieve()
+                .requiredBody(String.class);
+        return JsonPath.read(sites, "$[?(@.state.answer == 'Status 404')].center");
+    }
+
+    /** Builds a copy of the example, whose pom gets {@code repositories}. */
+    private static void build(Maven maven, String name, String repositories) throws Exception {
         Path example = folder.resolve(name);
         FileSystemUtils.copyRecursively(folder.resolve("dispatch/examples/site-watch"), example);
         Path pom = example.resolve("pom.xml");
         Files.writeString(pom, Files.readString(pom).replace("<build>", repositories + "<build>"));
         maven.run(example, "package");
+    }
+
+    /** The instances of all copies share one store. */
+    private void start(String name, int port) throws IOException {
         instances.add(Program.java(
                 folder,
                 List.of(
