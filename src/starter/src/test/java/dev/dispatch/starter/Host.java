@@ -36,6 +36,8 @@ enum Host {
 
     static final Path JAR = Path.of("src/starter/target/dispatch-spring-boot-starter-%s.jar".formatted(Maven.VERSION));
 
+    static final Path CLASSES = Path.of("src/starter/target/test-classes").toAbsolutePath();
+
     /** What a team adds. */
     enum With {
         NOTHING(""),
