@@ -132,7 +132,8 @@ public final class Quorum {
         long now = nanoTime.getAsLong();
         Map<UUID, Peer> present = peers.members();
         members.forEach((id, peer) -> {
-            if (!present.containsKey(id) && !electorate.hasResigned(peer.process())) {
+            // An instance that has resigned may still have had a backup
+            if (!present.containsKey(id) && (peer.holdsData() || !electorate.hasResigned(peer.process()))) {
                 doubt();
                 if (peer.process().equals(self)) {
                     wasApart = true;
