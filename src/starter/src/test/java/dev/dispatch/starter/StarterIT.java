@@ -2,6 +2,8 @@ package dev.dispatch.starter;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.example.host.HostApplication;
 import com.example.host.Inventory;
@@ -23,13 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringBootVersion;
+import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
 /** Applications with the jar that users get, each in a process of its own. */
 class StarterIT {
-    private static final Path CLASSES =
-            Path.of("src/starter/target/test-classes").toAbsolutePath();
+
     private static final Path BUNDLE = Path.of("src/bundle/src/main/resources").toAbsolutePath();
+    private static final Path NGINX = Path.of("/usr/sbin/nginx");
     private static final String MAIN = HostApplication.class.getName();
     private static final String TURN = "Turn of a worker from ";
 
@@ -164,12 +167,54 @@ class StarterIT {
         assertThat(get(running, "/dispatch/api/workers")).contains("\"workers\":50");
     }
 
+    /** HTTP/1.0 is the only sign of a plain nginx, and its default only before version 1.29.7. */
+    @ParameterizedTest
+    @CsvSource({
+        "STARTER, 1.1, server.forward-headers-strategy=none",
+        "BUNDLE,  1.0, server.forward-headers-strategy=none",
+        "BUNDLE,  1.1, spring.main.cloud-platform=kubernetes",
+        "BUNDLE,  1.0, server.tomcat.remoteip.remote-ip-header=X-Forwarded-For"
+    })
+    void consoleRefusesAnonymousRequestsThroughAProxy(With with, String http, String setting) throws IOException {
+        assumeTrue(Files.isExecutable(NGINX), "needs Debian's package nginx-light");
+        start(classPath(Host.MINIMAL, with), "-D" + setting).awaitOutput(HostApplication.READY);
+        Path settings = Files.writeString(folder.resolve("nginx.conf"), """
+                daemon off; master_process off; pid nginx.pid; events {}
+                http {
+                  access_log off;
+                  client_body_temp_path .; proxy_temp_path .; fastcgi_temp_path .; uwsgi_temp_path .; scgi_temp_path .;
+                  server { listen 127.0.0.1:%d; location / { proxy_pass http://127.0.0.1:%d; proxy_http_version %s; } }
+                }""".formatted(port(1), port(0), http));
+        programs.add(
+                Program.start(folder, List.of("" + NGINX, "-p", "" + folder, "-e", "stderr", "-c", "" + settings)));
+
+        int proxied = await().ignoreException(ResourceAccessException.class)
+                .until(() -> terminateAll(port(1), "Accept", "*/*"), status -> true);
+        assertThat(proxied).isEqualTo(403);
+        // Tomcat trusts this header from all private addresses, and then removes it
+        assertThat(terminateAll(port(0), "X-Forwarded-For", "127.0.0.1")).isEqualTo(403);
+    }
+
+    private static int terminateAll(int port, String header, String value) {
+        return RestClient.create("http://127.0.0.1:" + port)
+                .delete()
+                .uri("/dispatch/api/workers/counter?all=true")
+                .header(header, value)
+                .exchangeForRequiredValue(
+                        (request, response) -> response.getStatusCode().value());
+    }
+
     private Program start(Host host, With with) throws IOException {
 
-        // Only the application's own Hazelcast must obey hazelcast.jmx
-        return host == Host.OWN_HAZELCAST
-                ? start(classPath(host, with), "-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30))
-                : start(classPath(host, with));
+        List<String> flags = new ArrayList<>();
+        if (with != With.BUNDLE) { // whose defaults open the console
+            flags.add("-Ddispatch.web.local=true");
+        }
+        if (host == Host.OWN_HAZELCAST) {
+            // Only the application's own Hazelcast must obey hazelcast.jmx
+            flags.addAll(List.of("-Dhazelcast.jmx=true", "-Dhost.hazelcast.port=" + (ports + 30)));
+        }
+        return start(classPath(host, with), flags.toArray(String[]::new));
     }
 
     private Program start(String classPath, String... flags) throws IOException {
@@ -184,9 +229,7 @@ class StarterIT {
                 "--management.endpoint.health.show-details=always",
                 "--dispatch.cluster.name=host-" + ports,
                 "--dispatch.cluster.port=" + ports));
-        if (!classPath.contains(BUNDLE.toString())) { // whose defaults open the console
-            arguments.add("--dispatch.web.local=true");
-        }
+
         Program program = Program.java(folder, arguments);
         programs.add(program);
         return program;
@@ -214,7 +257,7 @@ class StarterIT {
     }
 
     private static String classPath(Host host, With with) throws IOException {
-        Stream<Path> own = with == With.BUNDLE ? Stream.of(CLASSES, BUNDLE) : Stream.of(CLASSES);
+        Stream<Path> own = with == With.BUNDLE ? Stream.of(Host.CLASSES, BUNDLE) : Stream.of(Host.CLASSES);
         return Stream.concat(own, host.jars(folder, with).stream())
                 .map(Path::toString)
                 .collect(joining(File.pathSeparator));
