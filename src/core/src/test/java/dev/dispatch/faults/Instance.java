@@ -1,5 +1,6 @@
 package dev.dispatch.faults;
 
+import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dispatch.faults.Network.Host;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A process of {@link LedgerApplication}. As in a container, it has a host name of its own and sees no other process. Thread-safe. */
@@ -128,10 +128,11 @@ final class Instance {
         return endedAt;
     }
 
-    /** Why its start failed, or else the first warning of Dispatch in its log. */
-    Optional<String> complaint() throws IOException {
-        Matcher warning = WARNING.matcher(Files.readString(log));
-        return failure.or(() -> warning.results().map(line -> line.group(1)).findFirst());
+    /** Why its start failed, if it did; then the warnings of Dispatch in its log. */
+    Stream<String> complaints() throws IOException {
+        return Stream.concat(
+                failure.stream(),
+                WARNING.matcher(Files.readString(log)).results().map(line -> line.group(1)));
     }
 
     /** Sends SIGKILL. */

@@ -197,7 +197,8 @@ class LedgerApplication {
                         .get("cluster");
             case "members" ->
                 member.getCluster().getMembers().stream()
-                        .filter(each -> !each.isLiteMember()).map(each -> each.getAddress().getHost())
+                        .filter(each -> !each.isLiteMember())
+                        .map(each -> each.getAddress().getHost())
                         .collect(joining(" "));
             case "safe" -> member.getPartitionService().isClusterSafe();
             case "rekey" -> new JdbcTemplate(pool).update("UPDATE dispatch_cluster SET secret = repeat('42', 32)");

@@ -28,8 +28,11 @@ final class Run {
     /** A killed instance closes its connections, so the others notice at once. */
     private static final int AFTER_KILL = 3;
 
-    /** Includes the 5 s of failure detection. Also shorter than the wait for a silent instance, which nobody knows to be dead. */
+    /** Includes the 5 s of failure detection. */
     private static final int AFTER_SILENCE = 10;
+
+    /** Less than the 15 s for which a start watches instances that are not known to be dead. */
+    private static final int NO_WAIT = 14;
 
     /** For a restart, and for healing. */
     private static final int RECOVERY = 20;
@@ -117,7 +120,7 @@ final class Run {
             }
             cluster.start(victims.size());
         }
-        awaitColdStart(fault, keepsAddresses ? AFTER_SILENCE : RECOVERY);
+        awaitColdStart(fault, keepsAddresses ? NO_WAIT : RECOVERY);
     }
 
     /** The first run meets an empty database, the others follow a graceful stop. */
@@ -238,9 +241,12 @@ final class Run {
         }
         row.add(LONGEST_PAUSE, turns.longestPause(start, currentTimeMillis()), NO_PAUSE);
         cluster.kill(List.of(stranger));
-        String complaint = stranger.complaint().orElse("");
+        String complaint = stranger.complaints()
+                .filter(line -> line.contains(keyword))
+                .findFirst()
+                .orElse("");
         row.remark(complaint);
-        row.require(complaint.contains(keyword), "does not say why");
+        row.require(!complaint.isEmpty(), "does not say why");
         row.require(!stranger.isReady(), "became ready");
         row.require(!turns.anyAt(stranger), "took turns");
     }

@@ -15,7 +15,7 @@ enum Scenario {
     POOL_EXHAUSTED(IDLE, 3, Run::exhaustPools),
     DEFAULT_DISCOVERY(
             IDLE, 1, run -> run.refuse(false, "dispatch.cluster.discovery", Scenario.DEFAULT), Scenario.DEFAULT),
-    FIREWALLED(IDLE, 2, run -> run.refuse(true, "" + Network.MEMBER_PORT)),
+
     CUT_OFF(IDLE, 3, run -> run.cut(true)),
     CUT_OFF_WITHOUT_DATABASE(IDLE, 3, run -> run.cut(false)),
     CUT_APART(IDLE, 2, run -> run.cut(true)),
@@ -30,6 +30,7 @@ enum Scenario {
     KILL_ONE_OF_THREE(BUSY, 3, Run::killOne),
     KILL_ONE_OF_TWO(BUSY, 2, Run::killOne),
     KILL_ONLY(BUSY, 1, run -> run.restartAll(true)),
+    FIREWALLED(BUSY, 2, run -> run.refuse(true, "port " + Network.MEMBER_PORT)),
     OTHER_KEY(BUSY, 2, Run::refuseOtherKey),
     NO_TLS(
             BUSY,
@@ -104,7 +105,7 @@ enum Scenario {
             row.require(false, "run %d: %s".formatted(row.get(Row.Count.RUNS), e.getMessage()));
             for (Instance instance : cluster.failedStarts()) {
                 row.add(Row.Count.FAILED_STARTS, 1);
-                row.remark(instance.complaint().orElse(""));
+                row.remark(instance.complaints().findFirst().orElse(""));
             }
         }
     }
