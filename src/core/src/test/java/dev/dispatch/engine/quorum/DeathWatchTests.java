@@ -65,7 +65,8 @@ class DeathWatchTests {
 
     @Test
     void sameAddressProvesNothingOnLoopbackOrIfBothHaveRunTogether() {
-        assertThat(isDead(row("there", RUNNING, "127.0.0.1", 0, 9), "127.0.0.1", 11)).isFalse();
+        assertThat(isDead(row("there", RUNNING, "127.0.0.1", 0, 9), "127.0.0.1", 11))
+                .isFalse();
         assertThat(isDead(row("there", RUNNING, "10.0.0.1", 0, 13), 16)).isFalse();
     }
 }

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.roster;
 
-import dev.dispatch.engine.roster.WorkerRoster.Steering;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster.Result;
 import dev.dispatch.engine.roster.WorkerRoster.Results;
+import dev.dispatch.engine.roster.WorkerRoster.Steering;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,9 @@ class WorkerMergeTests {
                 .isEqualTo(Roster.merge(withAda(), held).nextDueAt());
     }
 
-    private static WorkerRoster withoutAda() { return terminated(withAda()); }
+    private static WorkerRoster withoutAda() {
+        return terminated(withAda());
+    }
 
     /** An owner may get the same object twice, and its backup gets two copies. */
     @Test

@@ -1,17 +1,17 @@
 package dev.dispatch.engine.store;
 
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.Set;
 import dev.dispatch.engine.cluster.Mandate;
-import java.util.function.LongSupplier;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -84,8 +84,11 @@ public final class SimulatedTable implements AutoCloseable {
     }
 
     public Set<UUID> voters() {
-        String voters = String.join("", new JdbcTemplate(source).queryForList("SELECT voters FROM dispatch_cluster", String.class));
-        return voters.isBlank() ? Set.of() : Stream.of(voters.split(" ")).map(UUID::fromString).collect(Collectors.toSet());
+        String voters = String.join(
+                "", new JdbcTemplate(source).queryForList("SELECT voters FROM dispatch_cluster", String.class));
+        return voters.isBlank()
+                ? Set.of()
+                : Stream.of(voters.split(" ")).map(UUID::fromString).collect(Collectors.toSet());
     }
 
     public @Nullable WorkerSnapshot row(RosterId roster, String name) {

@@ -1,16 +1,16 @@
 package dev.dispatch.engine.turn;
 
-import java.util.UUID;
-import java.util.Set;
 import dev.dispatch.engine.cluster.Mandate;
-import java.util.Map;
+import dev.dispatch.engine.turn.SimulatedCluster.Partition;
+import dev.dispatch.engine.turn.SimulatedCluster.Side;
+import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
 import java.util.HashMap;
-import java.util.Objects;
 import java.util.HashSet;
 import java.util.List;
-import dev.dispatch.engine.turn.SimulatedCluster.Side;
-import dev.dispatch.engine.turn.SimulatedCluster.Partition;
-import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 
 /** Checks that one side acts, and finds the one documented case in which two do. */
 final class Mandates {
@@ -47,7 +47,10 @@ final class Mandates {
     static long term(Side side) {
         return side.isUnaware
                 ? 0
-                : side.centers.stream().mapToLong(center -> center.mandate().term()).max().orElse(0);
+                : side.centers.stream()
+                        .mapToLong(center -> center.mandate().term())
+                        .max()
+                        .orElse(0);
     }
 
     /** An instance has decided whether it may act. */
@@ -60,7 +63,9 @@ final class Mandates {
             return;
         }
         world.cluster.sides.forEach(this::watch);
-        List<Side> acting = world.cluster.sides.stream().filter(side -> !side.isOusted && term(side) != 0).toList();
+        List<Side> acting = world.cluster.sides.stream()
+                .filter(side -> !side.isOusted && term(side) != 0)
+                .toList();
         world.invariants.require(
                 Invariant.ONE_SIDE_ACTS,
                 acting.size() <= 1,
@@ -86,7 +91,11 @@ final class Mandates {
             silent.add(side);
         }
         for (Side other : world.cluster.sides) {
-            if (other != side && !other.isOusted && term(other) > term(side) && haveActed.contains(side) && silent.remove(side)) {
+            if (other != side
+                    && !other.isOusted
+                    && term(other) > term(side)
+                    && haveActed.contains(side)
+                    && silent.remove(side)) {
                 world.log("%s take %s for dead", other.centers, side.centers);
                 haveActed.remove(side);
                 side.isOusted = true;
@@ -112,7 +121,10 @@ final class Mandates {
             world.invariants.require(
                     Invariant.ONE_SIDE_SAVES,
                     world.cluster.sides.stream()
-                                    .filter(side -> side != instance.side && term(side) != 0) .flatMap(side -> side.centers.stream()) .noneMatch(center -> voters.contains(center.process) && center.mandate().mayUseStore())
+                                    .filter(side -> side != instance.side && term(side) != 0)
+                                    .flatMap(side -> side.centers.stream())
+                                    .noneMatch(center -> voters.contains(center.process)
+                                            && center.mandate().mayUseStore())
                             || instance.side.centers.stream().anyMatch(center -> voters.contains(center.process)),
                     () -> instance + " saves, but the voters are " + voters);
         }

@@ -1,20 +1,19 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.roster.WorkerLookup;
-import java.util.Objects;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import java.util.ArrayList;
 import dev.dispatch.engine.roster.Roster;
-import java.util.List;
-import java.util.function.Predicate;
-import java.util.HashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
+import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Call;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
-import dev.dispatch.engine.turn.SimulatedCluster.Partition;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What may be expected of a worker since a call was acknowledged, or a turn began with its state. With a quorum, a promise binds each side
@@ -30,9 +29,11 @@ final class Promises {
         final @Nullable Call call;
 
         final Predicate<WorkerSnapshot> holds;
-        final long enlistedAt; boolean mayEnd;
+        final long enlistedAt;
+        boolean mayEnd;
 
- Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, long enlistedAt) { this.enlistedAt = enlistedAt;
+        Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, long enlistedAt) {
+            this.enlistedAt = enlistedAt;
             this.side = side;
             this.name = name;
             this.call = call;
@@ -41,12 +42,17 @@ final class Promises {
         }
 
         boolean isKeptBy(@Nullable WorkerSnapshot worker) {
-            return worker == null || !worker.lives() ? mayEnd : holds.test(worker); }
+            return (worker == null || !worker.lives()) ? mayEnd : holds.test(worker);
+        }
 
- /** A copy from before the enlistment lacks the change, although nothing in it is wrong. */
- boolean isIn(Roster copy) { return enlistedAt(copy, name) >= enlistedAt && isKeptBy(copy.find(name)); }
+        /** A copy from before the enlistment lacks the change, although nothing in it is wrong. */
+        boolean isIn(Roster copy) {
+            return enlistedAt(copy, name) >= enlistedAt && isKeptBy(copy.find(name));
+        }
 
- boolean isIn(@Nullable WorkerSnapshot row) { return row != null && row.enlistedAt() >= enlistedAt && isKeptBy(row); }
+        boolean isIn(@Nullable WorkerSnapshot row) {
+            return row != null && row.enlistedAt() >= enlistedAt && isKeptBy(row);
+        }
     }
 
     private final WorkerSimulation world;
@@ -69,7 +75,12 @@ final class Promises {
 
     /** {@code asOf} is as {@link SimulatedCluster#submit} tells it. */
     void add(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, long asOf) {
-        Promise promise = new Promise(side, name, call, holds, enlistedAt(side.partitions.get(world.key(name)).backup.getValue(), name));
+        Promise promise = new Promise(
+                side,
+                name,
+                call,
+                holds,
+                enlistedAt(side.partitions.get(world.key(name)).backup.getValue(), name));
         if (isStored(promise) || !hasLapsed(name, asOf)) {
             promises.removeIf(earlier -> call == null && earlier.call == null && earlier.name.equals(name));
             promises.add(promise);
@@ -77,11 +88,13 @@ final class Promises {
     }
 
     private static long enlistedAt(@Nullable Roster roster, String name) {
- WorkerLookup found = roster == null ? WorkerLookup.UNKNOWN : roster.lookUp(name);
- return found.worker() != null ? found.worker().enlistedAt() : found.tombstone() != null ? found.tombstone().enlistedAt() : 0;
- }
+        WorkerLookup found = roster == null ? WorkerLookup.UNKNOWN : roster.lookUp(name);
+        return found.worker() != null
+                ? found.worker().enlistedAt()
+                : found.tombstone() != null ? found.tombstone().enlistedAt() : 0;
+    }
 
- boolean hasLapsed(String name, long since) {
+    boolean hasLapsed(String name, long since) {
         return lapsedAt.getOrDefault(world.key(name), 0L) >= since;
     }
 
@@ -109,7 +122,10 @@ final class Promises {
                         Invariant.ACKNOWLEDGED_CHANGE_STAYS,
                         promise.isKeptBy(worker),
                         () -> "%s of %s is undone in %s"
-                                .formatted(Objects.toString(promise.call, "A turn"), name, WorkerInvariants.describe(worker)));
+                                .formatted(
+                                        Objects.toString(promise.call, "A turn"),
+                                        name,
+                                        WorkerInvariants.describe(worker)));
             }
         }
     }

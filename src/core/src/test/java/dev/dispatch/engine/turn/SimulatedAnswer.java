@@ -3,10 +3,8 @@ package dev.dispatch.engine.turn;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import java.util.concurrent.TimeoutException;
-import com.hazelcast.core.IndeterminateOperationStateException;
-import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** An answer for which an instance waits in virtual time. */
 final class SimulatedAnswer<T extends @Nullable Object> extends CompletableFuture<T> {

@@ -1,15 +1,11 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.registry.Rosters;
-import org.jspecify.annotations.Nullable;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.worker.WorkersUnavailableException;
-import java.util.function.Function;
-import java.util.concurrent.CompletableFuture;
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -17,15 +13,17 @@ import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import dev.dispatch.worker.Workers;
-import java.time.Instant;
-import java.util.HashMap;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** One call of the real {@link KindWorkers} and {@link RosterClient} at a center. */
 final class SimulatedClient implements RosterAccess {
@@ -76,7 +74,7 @@ final class SimulatedClient implements RosterAccess {
             }
         } catch (NoSuchElementException | CancellationException | WorkersUnavailableException e) {
             time.requireRunning();
-            world.log("%s fails to make %s of %s: %s", center, call, name, e.getMessage());
+            world.log("%s fails to make %s of %s: %s", center, call, name, e);
         }
         time.sleepUntil(() -> underWay == 0); // a command that was given up must not overtake the next call
         world.invariants.callEnded(name);

@@ -1,17 +1,9 @@
 package dev.dispatch.engine.turn;
 
-import java.util.stream.Stream;
-import java.util.LinkedHashMap;
-import java.util.function.Supplier;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Objects;
-import java.util.Iterator;
-import dev.dispatch.engine.quorum.Peers.Peer;
-import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
-import java.util.function.ObjLongConsumer;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.quorum.Peers.Peer;
+import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MergeRoster;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -19,17 +11,25 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What Hazelcast does for workers: members, an owner and a backup of each roster, late and lost messages, splits and merges. */
@@ -153,8 +153,8 @@ final class SimulatedCluster {
 
     final List<Side> sides = new ArrayList<>();
 
- /** Each center that has ever started. */
- final List<SimulatedInstance> all = new ArrayList<>();
+    /** Each center that has ever started. */
+    final List<SimulatedInstance> all = new ArrayList<>();
 
     final List<Merge> merging = new ArrayList<>();
 
@@ -277,11 +277,14 @@ final class SimulatedCluster {
     void join(Side side) {
         SimulatedInstance center = new SimulatedInstance(world, side);
         world.log("%s joins %s", center, side.view);
-        all.add(center); admit(side, center);
+        all.add(center);
+        admit(side, center);
         center.start();
     }
 
-    private void admit(Side side, SimulatedInstance center) { side.centers.add(center); side.view.add(center);
+    private void admit(Side side, SimulatedInstance center) {
+        side.centers.add(center);
+        side.view.add(center);
         repair(side);
     }
 
@@ -335,7 +338,7 @@ final class SimulatedCluster {
     }
 
     /** Has a new center join a side, once that is possible. */
- void restart(Side former) {
+    void restart(Side former) {
         restarts++;
         Supplier<Side> side = () -> sides.contains(former) ? former : main();
         time.briefly(
@@ -366,10 +369,14 @@ final class SimulatedCluster {
                 partition.remains = partition.committed();
                 partition.owner.setValue(null);
                 partition.backup.setValue(null);
-                world.invariants.lostCopy(partition.key); } }
- List<Merge> lost = merging.stream().filter(merge -> world.hasQuorum && merge.from() == center).toList();
- merging.removeAll(lost);
- lost.forEach(merge -> world.invariants.lostCopy(merge.key()));
+                world.invariants.lostCopy(partition.key);
+            }
+        }
+        List<Merge> lost = merging.stream()
+                .filter(merge -> world.hasQuorum && merge.from() == center)
+                .toList();
+        merging.removeAll(lost);
+        lost.forEach(merge -> world.invariants.lostCopy(merge.key()));
     }
 
     /** Without a quorum, a side keeps all rosters. A side that loaded one would undo changes, which the released rule allows. */
@@ -386,7 +393,6 @@ final class SimulatedCluster {
         List.copyOf(side.view).forEach(center -> drop(side, center));
         if (sides.size() > 1) {
             sides.remove(side);
-            
         }
     }
 
@@ -493,19 +499,22 @@ final class SimulatedCluster {
     /** One side is reset, and its centers join another one by one. Blocks until each of its rosters is merged, in any order, and some twice. */
     void merge(Side side, Side into) {
         time.sleepUntil(() -> Stream.of(side, into).allMatch(each -> each.isSettled() && !each.isOusted)
-                && side.centers.stream().allMatch(SimulatedInstance::responds) && (world.hasQuorum || restarts == 0));
+                && side.centers.stream().allMatch(SimulatedInstance::responds)
+                && (world.hasQuorum || restarts == 0));
         world.log("%s rejoin %s", side.centers, into.centers);
         side.partitions.forEach(partition -> replicate(side, partition));
         world.invariants.rejoined(side, into);
         sides.remove(side);
-        into.isOutnumbered = false; boolean hasActed = Mandates.term(side) != 0;
+        into.isOutnumbered = false;
+        boolean hasActed = Mandates.term(side) != 0;
         int spread = world.hasQuorum ? world.any(List.of(1, 100, 3_000)) : 1;
         for (SimulatedInstance center : side.centers) {
             List<Merge> merges = new ArrayList<>();
             for (int key : center.own()) {
                 Roster roster = side.partitions.get(key).backup.getValue();
                 if (roster != null) {
-                    merges.addAll(Collections.nCopies(world.random.nextInt(1, 3), new Merge(center, key, roster, hasActed)));
+                    merges.addAll(
+                            Collections.nCopies(world.random.nextInt(1, 3), new Merge(center, key, roster, hasActed)));
                 }
             }
             merging.addAll(merges);

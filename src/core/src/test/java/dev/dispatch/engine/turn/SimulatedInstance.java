@@ -1,12 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import com.hazelcast.map.EntryProcessor;
-import java.time.InstantSource;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CancellationException;
-import org.jspecify.annotations.Nullable;
-import java.util.function.LongConsumer;
 import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.cluster.Mandate;
@@ -26,6 +21,7 @@ import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import dev.dispatch.testing.TestSettings;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +29,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A process with a real {@link TurnLoop}. It stops as {@link KindRunner} does. */
 final class SimulatedInstance {
     private static final DispatchProperties DEFAULTS = TestSettings.of();
-    private static final DispatchProperties STORED = TestSettings.of("dispatch.store.acknowledge=stored", "dispatch.store.file=unused");
+    private static final DispatchProperties STORED =
+            TestSettings.of("dispatch.store.acknowledge=stored", "dispatch.store.file=unused");
 
     private static final long DRAIN_MILLIS = 10_000;
     private static final long INTERRUPTION_MILLIS = 2_000;
@@ -143,7 +144,9 @@ final class SimulatedInstance {
     }
 
     boolean isMerging() {
-        return isAlive && (!world.cluster.sides.contains(side) || world.cluster.merging.stream().anyMatch(merge -> merge.from() == this));
+        return isAlive
+                && (!world.cluster.sides.contains(side)
+                        || world.cluster.merging.stream().anyMatch(merge -> merge.from() == this));
     }
 
     RosterClient client(Rosters rosters) {
@@ -225,9 +228,11 @@ final class SimulatedInstance {
                     return received[0];
                 },
                 (revoked, asOf) -> {
- WorkerRoster.Answer given = received[0].answer(revoked);
- given.due().forEach(worker -> handedOutAt.put(WorkerInvariants.attempt(worker).token(), asOf));
- answer.complete(given);
+                    WorkerRoster.Answer given = received[0].answer(revoked);
+                    given.due()
+                            .forEach(worker -> handedOutAt.put(
+                                    WorkerInvariants.attempt(worker).token(), asOf));
+                    answer.complete(given);
                     stepping.wake();
                 },
                 () -> {
@@ -255,11 +260,13 @@ final class SimulatedInstance {
 
     /** Runs an action in this process: later if it is frozen, and never if it has ended. The action must not block. */
     void after(long millis, Runnable action) {
-        time.briefly(millis, () -> time.when(this::isAwake, () -> {
-            if (isAlive) {
-                action.run();
-            }
-        }));
+        time.briefly(
+                millis,
+                () -> time.when(this::isAwake, () -> {
+                    if (isAlive) {
+                        action.run();
+                    }
+                }));
     }
 
     /** The same for an action that may block. */
@@ -285,7 +292,9 @@ final class SimulatedInstance {
         hasDrained = isAlive && loop.haveTurnsEnded() && !mandate().isDenied();
         world.invariants.stopped(this);
         world.store.flush(this);
- if (quorum != null && isAlive) { quorum.stop(); }
+        if (quorum != null && isAlive) {
+            quorum.stop();
+        }
         time.sleep(world.random.nextInt(300));
         world.cluster.leave(this);
     }

@@ -1,23 +1,23 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.store.SimulatedTable;
-import java.util.concurrent.CompletableFuture;
-import java.util.UUID;
-import java.util.concurrent.CompletionStage;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 import dev.dispatch.engine.cluster.Mandate;
-import java.util.Map;
-import dev.dispatch.engine.store.StoreException;
-import java.util.Objects;
-import dev.dispatch.engine.quorum.Peers;
-import java.util.List;
-import dev.dispatch.engine.quorum.Quorum;
 import dev.dispatch.engine.quorum.Heartbeat;
+import dev.dispatch.engine.quorum.Peers;
+import dev.dispatch.engine.quorum.Quorum;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.Retire;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.Voters;
-import dev.dispatch.engine.registry.protocol.WorkerCommand.Retire;
+import dev.dispatch.engine.store.SimulatedTable;
+import dev.dispatch.engine.store.StoreException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 
 /** Runs the real {@link Quorum} and {@link Heartbeat} of an instance, as {@link Candidacy} does. */
 final class SimulatedQuorum implements Peers {
@@ -50,9 +50,10 @@ final class SimulatedQuorum implements Peers {
                 host,
                 "",
                 instance.process.getLeastSignificantBits());
-        LongPredicate isRunning = pid -> world.cluster.all.stream().anyMatch(center -> center.isAlive && center.process.getLeastSignificantBits() == pid);
-        this.heartbeat = new Heartbeat(
-                self, world.store.instances(instance, () -> beatAt = time.now()), isRunning, time::nanos);
+        LongPredicate isRunning = pid -> world.cluster.all.stream()
+                .anyMatch(center -> center.isAlive && center.process.getLeastSignificantBits() == pid);
+        this.heartbeat =
+                new Heartbeat(self, world.store.instances(instance, () -> beatAt = time.now()), isRunning, time::nanos);
         this.deciding = new SimulatedThread(time, instance::after, this::step);
         this.beating = new SimulatedThread(time, instance::spawn, this::beat);
         this.quorum = new Quorum(this, heartbeat, true, time::nanos, deciding::wake, beating::wake);
@@ -74,7 +75,7 @@ final class SimulatedQuorum implements Peers {
             try {
                 heartbeat.end();
             } catch (StoreException e) {
-                world.log("%s leaves its row: %s", instance, e.getMessage());
+                world.log("%s leaves its row: %s", instance, e);
             }
             hasEnded = true;
         }
@@ -116,7 +117,8 @@ final class SimulatedQuorum implements Peers {
                 .filter(other -> other.id.equals(member) && !world.losesMessage())
                 .forEach(other -> other.after(world.latency(), () -> {
                     if (other.side == instance.side) {
-                        Stance stance = Objects.requireNonNull(other.quorum).quorum.answer(own);
+                        Stance stance =
+                                Objects.requireNonNull(other.quorum).quorum.answer(own);
                         if (!world.losesMessage()) {
                             instance.after(world.latency(), () -> answer.complete(stance));
                         }

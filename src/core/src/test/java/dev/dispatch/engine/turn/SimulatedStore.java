@@ -1,21 +1,19 @@
 package dev.dispatch.engine.turn;
 
-import java.util.function.LongSupplier;
-import dev.dispatch.engine.store.InstanceTable;
-import com.hazelcast.core.IndeterminateOperationStateException;
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
+import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MarkSaved;
 import dev.dispatch.engine.registry.protocol.RosterQuery.FindUnsaved;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.engine.store.SimulatedTable;
@@ -24,7 +22,6 @@ import dev.dispatch.engine.store.StoreLoop;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.StoreTable;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +31,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +44,7 @@ final class SimulatedStore implements AutoCloseable {
     static final String KIND = "simulated";
     private static final String AWAY = "The simulated store is away";
     private static final long FLUSH_MILLIS = 15_000;
- private static final long TIMEOUT_MILLIS = 5_000;
+    private static final long TIMEOUT_MILLIS = 5_000;
 
     /** Longer than in the product, because each step takes real time. */
     private static final long MIN_PAUSE_MILLIS = 100;
@@ -78,23 +75,21 @@ final class SimulatedStore implements AutoCloseable {
     void start(SimulatedInstance instance) {
         StoreStatus status = new StoreStatus(Meters.NONE);
         ErrorHandler failures = failure -> {
-            if (!(failure.getCause() instanceof TimeoutException || failure.getCause() instanceof IndeterminateOperationStateException)) {
+            if (!(failure.getCause() instanceof TimeoutException
+                    || failure.getCause() instanceof IndeterminateOperationStateException)) {
                 time.fail(failure);
             }
         };
-        StoreTable connected =
-                table.connect(() -> delay(instance), () -> world.invariants.mandates.saved(instance), instance::mandate,
- world.planted == WorkerSimulation.Bug.DELETE_BEFORE_SAVE, world.planted == WorkerSimulation.Bug.SAVE_WITHOUT_EPOCH);
-        StoreLoop loop = new StoreLoop(
-                connected,
-                status,
-                failures,
-                instance.clock,
-                time::nanos);
+        StoreTable connected = table.connect(
+                () -> delay(instance),
+                () -> world.invariants.mandates.saved(instance),
+                instance::mandate,
+                world.planted == WorkerSimulation.Bug.DELETE_BEFORE_SAVE,
+                world.planted == WorkerSimulation.Bug.SAVE_WITHOUT_EPOCH);
+        StoreLoop loop = new StoreLoop(connected, status, failures, instance.clock, time::nanos);
         Rosters rosters = rosters(instance);
         loop.serve(Map.of(KIND, rosters), world.settings.awaitStore() || world.acknowledgesStored);
-        loop.relay(new OutboxRelay(
-                connected.database(), Map.of(KIND, instance.relayed(rosters)), instance.clock));
+        loop.relay(new OutboxRelay(connected.database(), Map.of(KIND, instance.relayed(rosters)), instance.clock));
         loops.put(instance, loop);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         flushed.put(instance, done);
@@ -108,7 +103,8 @@ final class SimulatedStore implements AutoCloseable {
         if (pause == StoreLoop.DONE) {
             done.complete(true);
         } else {
-            instance.spawn( pause == 0 ? 0 : Math.max(pause, MIN_PAUSE_MILLIS), () -> step(instance, loop, status, done));
+            instance.spawn(
+                    pause == 0 ? 0 : Math.max(pause, MIN_PAUSE_MILLIS), () -> step(instance, loop, status, done));
         }
     }
 
@@ -116,7 +112,9 @@ final class SimulatedStore implements AutoCloseable {
     InstanceTable instances(SimulatedInstance instance, LongSupplier now) {
         return table.instances(
                 () -> {
-                    if (time.now() < Math.max(awayUntil, slowUntil) || !instance.side.hasDatabase || world.random.nextInt(4) == 0) {
+                    if (time.now() < Math.max(awayUntil, slowUntil)
+                            || !instance.side.hasDatabase
+                            || world.random.nextInt(4) == 0) {
                         delay(instance);
                     }
                 },
@@ -142,10 +140,10 @@ final class SimulatedStore implements AutoCloseable {
         }
         long millis = Math.max(0, awayUntil - time.now()) + world.random.nextInt(time.now() < slowUntil ? 2_000 : 10);
         time.await(done -> instance.after(millis, done));
- if (!instance.side.hasDatabase) {
-   time.await(done -> instance.after(world.random.nextBoolean() ? 0 : TIMEOUT_MILLIS, done));
-   throw new StoreException(AWAY, false);
- }
+        if (!instance.side.hasDatabase) {
+            time.await(done -> instance.after(world.random.nextBoolean() ? 0 : TIMEOUT_MILLIS, done));
+            throw new StoreException(AWAY, false);
+        }
     }
 
     @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the stub returns them

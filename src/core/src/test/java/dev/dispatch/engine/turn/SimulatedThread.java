@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import java.util.function.BiConsumer;
 import dev.dispatch.engine.roster.Roster;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /** Repeats a task of an instance. The task returns its next pause in milliseconds. */

@@ -116,7 +116,7 @@ final class SimulatedTransactions {
     State turn(SimulatedInstance center, State state, RunningTurn<?> turn) {
         String name = turn.name();
         world.log("%s has a turn with %d at %s", name, state.stamp(), center);
- boolean isLate = world.invariants.isLate(center, turn);
+        boolean isLate = world.invariants.isLate(center, turn);
         if (name.startsWith(MAIL)) {
             WorkerSnapshot stored = world.store.row(name);
             boolean isFirst = (stored == null || stored.lives())
@@ -126,10 +126,12 @@ final class SimulatedTransactions {
                     Invariant.COMMIT_TAKES_EFFECT_ONCE,
                     isFirst
                             || (turn.id().equals(turnIds.get(name))
-                                    && (isLate || world.invariants.wasContested(Objects.requireNonNull(mails.get(name))))),
+                                    && (isLate
+                                            || world.invariants.wasContested(Objects.requireNonNull(mails.get(name))))),
                     () -> name + " returns");
             turn.finish();
-        } else if (!isLate) { int before = Objects.requireNonNullElse(stamps.put(name, state.stamp()), ABSENT);
+        } else if (!isLate) {
+            int before = Objects.requireNonNullElse(stamps.put(name, state.stamp()), ABSENT);
             world.invariants.require(
                     Invariant.COMMITS_KEEP_THEIR_ORDER,
                     state.stamp() >= before || world.invariants.wasContested(VirtualTime.START),

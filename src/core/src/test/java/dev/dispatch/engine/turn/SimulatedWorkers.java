@@ -71,7 +71,8 @@ final class SimulatedWorkers {
 
     private final WorkerSimulation world;
     private final VirtualTime time;
-    private final List<Origin> origins = new ArrayList<>(); private int killed;
+    private final List<Origin> origins = new ArrayList<>();
+    private int killed;
 
     SimulatedWorkers(WorkerSimulation world) {
         this.world = world;
@@ -100,7 +101,8 @@ final class SimulatedWorkers {
         return new State(role, origins.size() - 1);
     }
 
-    private static long nextCronAt(SimulatedInstance center) { return (center.clock.millis() / CRON_MILLIS + 1) * CRON_MILLIS;
+    private static long nextCronAt(SimulatedInstance center) {
+        return (center.clock.millis() / CRON_MILLIS + 1) * CRON_MILLIS;
     }
 
     WorkerKind<State> kind(SimulatedInstance center) {
@@ -130,7 +132,11 @@ final class SimulatedWorkers {
             case SLOW -> time.sleepInterruptibly(world.random.nextInt(4_000));
             case HANGING -> time.sleepInterruptibly(misbehaves ? 60_000 : 10);
             case STUCK -> time.sleep(misbehaves ? world.random.nextInt(20_000) : 10);
-            case KILLER -> { if (++killed <= MAX_KILLED) { world.cluster.crash(center); } }
+            case KILLER -> {
+                if (++killed <= MAX_KILLED) {
+                    world.cluster.crash(center);
+                }
+            }
             default -> {
                 if (world.random.nextInt(4) == 0) {
                     time.sleepInterruptibly(world.random.nextInt(400));

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import org.springframework.util.Assert;
-import java.util.concurrent.TimeUnit;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.PriorityQueue;
@@ -12,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
 
 /**
  * Runs events one at a time, and jumps over the time between them. An event may block: it then keeps its thread, and another thread runs
@@ -26,7 +26,12 @@ final class VirtualTime {
     private static final Executor THREADS = Executors.newCachedThreadPool(Carrier::new);
 
     /** Runs an action, or wakes a blocked thread. */
-    private record Event(long at, long order, Runnable action, boolean mayBlock, @Nullable Semaphore sleeper) {}
+    private record Event(
+            long at,
+            long order,
+            Runnable action,
+            boolean mayBlock,
+            @Nullable Semaphore sleeper) {}
 
     /** A thread whose interrupts happen in virtual time. */
     private static final class Carrier extends Thread {
@@ -50,7 +55,8 @@ final class VirtualTime {
     private volatile boolean isOver;
     private @Nullable Throwable failure;
     private long now = START;
-    private long order; private boolean isInBriefEvent;
+    private long order;
+    private boolean isInBriefEvent;
 
     long now() {
         return now;
@@ -136,7 +142,9 @@ final class VirtualTime {
 
     /** Starts something, and blocks until it calls back. */
     void await(Consumer<Runnable> start) {
-        requireRunning(); Assert.state(!isInBriefEvent, "A brief event blocks"); Semaphore sleeper = new Semaphore(0);
+        requireRunning();
+        Assert.state(!isInBriefEvent, "A brief event blocks");
+        Semaphore sleeper = new Semaphore(0);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         var unused = done.thenRun(() -> events.add(new Event(now, order++, () -> {}, true, sleeper)));
         sleepers.add(sleeper);

@@ -1,15 +1,14 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.Mandate;
-import java.util.function.ObjLongConsumer;
-import dev.dispatch.engine.turn.SimulatedCluster.Merge;
 import static dev.dispatch.engine.turn.SimulatedCluster.workers;
 
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Call;
+import dev.dispatch.engine.turn.SimulatedCluster.Merge;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
@@ -24,7 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,7 +40,13 @@ final class WorkerInvariants {
     private static final long MAX_CALL_MILLIS = 40_000;
 
     enum Invariant {
-        ONE_SIDE_ACTS, ONE_SIDE_SAVES, TURN_BEGINS_ON_ONE_SIDE, INSTANCE_ACTS_SOON, ONE_ATTEMPT_AT_A_TIME, COMMIT_FOLLOWS_ITS_STATE, TURN_IS_COMMITTED_ONCE,
+        ONE_SIDE_ACTS,
+        ONE_SIDE_SAVES,
+        TURN_BEGINS_ON_ONE_SIDE,
+        INSTANCE_ACTS_SOON,
+        ONE_ATTEMPT_AT_A_TIME,
+        COMMIT_FOLLOWS_ITS_STATE,
+        TURN_IS_COMMITTED_ONCE,
         RETRY_KEEPS_ITS_ID,
         MARK_HAS_A_THREAD,
         DUE_WORKER_RUNS_SOON,
@@ -77,7 +82,7 @@ final class WorkerInvariants {
 
     final Mandates mandates;
 
- private final WorkerSimulation world;
+    private final WorkerSimulation world;
     private final VirtualTime time;
     private final Map<Long, WorkerSnapshot> handedOut = new HashMap<>();
     private final Map<String, String> idOfTurn = new HashMap<>();
@@ -117,7 +122,9 @@ final class WorkerInvariants {
 
     WorkerInvariants(WorkerSimulation world) {
         this.world = world;
-        this.time = world.time; this.promises = new Promises(world); this.mandates = new Mandates(world);
+        this.time = world.time;
+        this.promises = new Promises(world);
+        this.mandates = new Mandates(world);
     }
 
     static WorkerEntry task(WorkerSnapshot worker) {
@@ -204,7 +211,10 @@ final class WorkerInvariants {
             if (old == null || !old.equals(worker)) {
                 world.log("%s has %s", side.centers, (Supplier<?>) () -> describe(worker));
                 committedAt.putIfAbsent(origin(worker).stamp(), time.now());
-                if (acts(side, name)) { promises.check(side, name, worker); } if (old != null && isSame(old, worker)) {
+                if (acts(side, name)) {
+                    promises.check(side, name, worker);
+                }
+                if (old != null && isSame(old, worker)) {
                     checkCommit(side, old, worker);
                     checkLosses(side, name, task(old), task(worker));
                     checkHandOut(side, old, worker);
@@ -268,7 +278,8 @@ final class WorkerInvariants {
     private void checkHandOut(Side side, WorkerSnapshot old, WorkerSnapshot worker) {
         WorkerEntry.Attempt attempt = task(worker).attempt();
         if (attempt != null && !attempt.equals(task(old).attempt())) {
-            handedOut.put(attempt.token(), worker); markedAt.put(attempt.token(), time.now());
+            handedOut.put(attempt.token(), worker);
+            markedAt.put(attempt.token(), time.now());
             require(Invariant.TURN_IS_COMMITTED_ONCE, !side.history.contains(turn(worker)), () -> describe(worker));
             require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !task(worker).paused(), () -> describe(worker));
             WorkerSnapshot row = world.settings.awaitStore() ? world.store.row(worker.name()) : null;
@@ -295,10 +306,15 @@ final class WorkerInvariants {
             require(
                     Invariant.ONE_ATTEMPT_AT_A_TIME,
                     !other.worker().name().equals(turn.name())
-                            || wasUpset(turn.name(), other.attempt()) || wasUpset(turn.name(), run.attempt()),
+                            || wasUpset(turn.name(), other.attempt())
+                            || wasUpset(turn.name(), run.attempt()),
                     () -> describe(worker) + " runs beside " + describe(other.worker()));
         }
-        running.add(run); if (world.hasQuorum && !isLate(center, turn)) { checkSide(run); promiseState(run, center.handedOutAt(turn)); }
+        running.add(run);
+        if (world.hasQuorum && !isLate(center, turn)) {
+            checkSide(run);
+            promiseState(run, center.handedOutAt(turn));
+        }
         String id = turn.id();
         String payload = turn(worker) + " after update " + origin(worker).lastUpdate();
         require(
@@ -306,7 +322,9 @@ final class WorkerInvariants {
                 id.equals(idOfTurn.computeIfAbsent(payload, key -> id))
                         && payload.equals(turnOfId.computeIfAbsent(id, key -> payload)),
                 () -> describe(worker));
-        if (state.role() == Role.KILLER && !wasUpset(turn.name(), run.attempt()) && !calledAt.containsKey(turn.name())) {
+        if (state.role() == Role.KILLER
+                && !wasUpset(turn.name(), run.attempt())
+                && !calledAt.containsKey(turn.name())) {
             require(Invariant.KILLER_IS_PAUSED, ++kills <= 3, () -> describe(worker));
         }
     }
@@ -317,14 +335,23 @@ final class WorkerInvariants {
         Side other = begunAt.put(run.worker().name(), side);
         require(
                 Invariant.TURN_BEGINS_ON_ONE_SIDE,
-                other == null || other == side || !world.cluster.sides.contains(other) || other.isOusted || side.isOusted || Mandates.term(other) == 0,
+                other == null
+                        || other == side
+                        || !world.cluster.sides.contains(other)
+                        || other.isOusted
+                        || side.isOusted
+                        || Mandates.term(other) == 0,
                 () -> describe(run.worker()));
     }
 
     private void promiseState(Run run, long asOf) {
         Origin given = origin(run.worker());
-        promises.add(run.center().side, run.worker().name(), null,
-                worker -> !isSame(run.worker(), worker) || origin(worker).follows(given), asOf);
+        promises.add(
+                run.center().side,
+                run.worker().name(),
+                null,
+                worker -> !isSame(run.worker(), worker) || origin(worker).follows(given),
+                asOf);
     }
 
     void ended(SimulatedInstance center, RunningTurn<?> turn, boolean hasSucceeded) {
@@ -382,16 +409,24 @@ final class WorkerInvariants {
     /** Only this copy, the store, and the copies of an acting side that rejoins count from now on. */
     void goesOnWith(Partition partition) {
         kills = 0;
-        Stream<Roster> merging = world.cluster.merging.stream().filter(merge -> merge.key() == partition.key && merge.hasActed()).map(Merge::roster);
- promises.lapse(partition.key, Stream.concat(Stream.ofNullable(partition.backup.getValue()), merging).toList());
+        Stream<Roster> merging = world.cluster.merging.stream()
+                .filter(merge -> merge.key() == partition.key && merge.hasActed())
+                .map(Merge::roster);
+        promises.lapse(
+                partition.key,
+                Stream.concat(Stream.ofNullable(partition.backup.getValue()), merging)
+                        .toList());
     }
 
     /** The last copy that a side had of a roster is gone. */
     void lostCopy(int key) {
         world.log("a copy of roster %d is lost", key);
         Stream<Roster> kept = world.cluster.sides.stream()
-                .flatMap(side -> Stream.ofNullable(side.partitions.get(key).backup.getValue()));
-        Stream<Roster> merging = world.cluster.merging.stream().filter(merge -> merge.key() == key).map(Merge::roster);
+                .flatMap(side ->
+                        Stream.ofNullable(side.partitions.get(key).backup.getValue()));
+        Stream<Roster> merging = world.cluster.merging.stream()
+                .filter(merge -> merge.key() == key)
+                .map(Merge::roster);
         promises.lapse(key, Stream.concat(kept, merging).toList());
     }
 
@@ -417,7 +452,14 @@ final class WorkerInvariants {
             for (Role role : Role.values()) {
                 String name = role.name();
                 if (acts(side, name)) {
-                    promises.check(side, name, Objects.requireNonNull(side.partitions.get(world.key(name)).backup.getValue()).find(name));
+                    promises.check(
+                            side,
+                            name,
+                            Objects.requireNonNull(side.partitions
+                                            .get(world.key(name))
+                                            .backup
+                                            .getValue())
+                                    .find(name));
                 }
             }
         }
@@ -427,7 +469,10 @@ final class WorkerInvariants {
             require(Invariant.INSTANCE_ACTS_SOON, !mustAct || mandate.mayUseStore(), () -> center + " has " + mandate);
         }
         for (Partition partition : world.cluster.main().partitions) {
-            require(Invariant.INSTANCE_ACTS_SOON, !mustAct || partition.isLoaded(), () -> "roster %d is not loaded".formatted(partition.key));
+            require(
+                    Invariant.INSTANCE_ACTS_SOON,
+                    !mustAct || partition.isLoaded(),
+                    () -> "roster %d is not loaded".formatted(partition.key));
             Map<String, WorkerSnapshot> committed = partition.committed();
             if (partition.unreplicated.isEmpty()) {
                 Map<String, WorkerSnapshot> owned = workers(partition.owner.getValue());
@@ -437,7 +482,6 @@ final class WorkerInvariants {
                         () -> describe(owned) + " and " + describe(committed));
             }
             committed.forEach((name, worker) -> {
-                
                 WorkerEntry task = task(worker);
                 if (task.isSuspect() && runsSuspect) {
                     busyAt.put(name, time.now());
@@ -459,7 +503,10 @@ final class WorkerInvariants {
 
     private void beginEra() {
         era++;
-        kills = 0; if (!world.hasQuorum) { promises.clear(); }
+        kills = 0;
+        if (!world.hasQuorum) {
+            promises.clear();
+        }
     }
 
     void split() {
@@ -469,7 +516,9 @@ final class WorkerInvariants {
         world.cluster.main().partitions.forEach(partition -> beforeSplit.putAll(partition.committed()));
     }
 
-    void rejoined(Side smaller, Side into) { mandates.rejoined(smaller, into); beginEra();
+    void rejoined(Side smaller, Side into) {
+        mandates.rejoined(smaller, into);
+        beginEra();
         historyOfSmaller.clear();
         historyOfSmaller.addAll(smaller.history);
     }
@@ -495,9 +544,7 @@ final class WorkerInvariants {
 
     private void checkLargerSideWins(Partition partition, Roster larger, Roster smaller) {
         Set<String> history = world.cluster.main().history;
-        historyOfSmaller.stream()
-                .filter(entry -> key(entry) == partition.key)
-                .forEach(history::add);
+        historyOfSmaller.stream().filter(entry -> key(entry) == partition.key).forEach(history::add);
         Map<String, WorkerSnapshot> merged = partition.committed();
         Map<String, WorkerSnapshot> expected = workers(larger);
         workers(smaller)
@@ -537,7 +584,11 @@ final class WorkerInvariants {
     /** All centers have ended, or could crash now. */
     void allEnded(boolean isGraceful, long calmSince) {
         Map<String, WorkerSnapshot> committed = new TreeMap<>();
-        world.cluster.main().partitions.forEach(partition -> committed.putAll(world.cluster.main().centers.isEmpty() ? partition.remains : partition.committed()));
+        world.cluster
+                .main()
+                .partitions
+                .forEach(partition -> committed.putAll(
+                        world.cluster.main().centers.isEmpty() ? partition.remains : partition.committed()));
         if (isGraceful) {
             Stream.of(Role.values())
                     .map(role -> world.store.row(role.name()))
@@ -568,7 +619,6 @@ final class WorkerInvariants {
                         both);
             }
         });
-        
     }
 
     /** The time between the first and last lost turns that the store had time for; endless if it lost an update. */

@@ -1,8 +1,5 @@
 package dev.dispatch.engine.turn;
 
-import java.util.Collections;
-import java.util.Set;
-import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
 import ch.qos.logback.classic.Level;
@@ -16,12 +13,14 @@ import dev.dispatch.engine.roster.WorkerRoster.Results;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Call;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
+import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -38,8 +37,8 @@ import org.springframework.util.unit.DataSize;
 public final class WorkerSimulation {
     private static final long FAULTS_MILLIS = 60_000;
     private static final long QUIET_MILLIS = 15_000;
- private static final long REUNION_MILLIS = 10_000;
- private static final long MAX_MILLIS = 600_000;
+    private static final long REUNION_MILLIS = 10_000;
+    private static final long MAX_MILLIS = 600_000;
 
     private enum Fault {
         BAD_NETWORK,
@@ -98,8 +97,8 @@ public final class WorkerSimulation {
     private final List<SimulatedInstance> leavers = new ArrayList<>();
     private long disturbedUntil;
 
- /** When the instances last had to wait for the death of voters. */
- private long bereftAt;
+    /** When the instances last had to wait for the death of voters. */
+    private long bereftAt;
 
     /** Whether a split or a stop of all centers is under way. */
     private boolean isUpset;
@@ -112,13 +111,15 @@ public final class WorkerSimulation {
         this.planted = planted;
         this.trace = trace;
         this.faults = new ArrayList<>(some(Fault.values()));
- if (random.nextBoolean()) { faults.addAll(Collections.nCopies(faults.size(), Fault.SPLIT)); }
+        if (random.nextBoolean()) {
+            faults.addAll(Collections.nCopies(faults.size(), Fault.SPLIT));
+        }
         this.roles = some(Role.values());
         this.hasQuorum = random.nextInt(6) > 0;
- this.hasOneHost = random.nextBoolean();
- this.acknowledgesStored = hasQuorum && random.nextInt(4) == 0;
- this.skewMillis = hasQuorum ? any(List.of(0, 6_000)) : 0;
- this.size = any(hasQuorum ? List.of(1, 2, 2, 3, 3, 3, 4, 5) : List.of(3, 3, 5));
+        this.hasOneHost = random.nextBoolean();
+        this.acknowledgesStored = hasQuorum && random.nextInt(4) == 0;
+        this.skewMillis = hasQuorum ? any(List.of(0, 6_000)) : 0;
+        this.size = any(hasQuorum ? List.of(1, 2, 2, 3, 3, 3, 4, 5) : List.of(3, 3, 5));
         this.cluster = new SimulatedCluster(this, random.nextInt(2, 5));
         this.settings = new WorkerSettings(
                 any(List.of(4, 256)),
@@ -153,10 +154,12 @@ public final class WorkerSimulation {
 
     private void script() {
         log("%s, %s, %s", faults, roles, settings);
- log("quorum: %s, one host: %s, stored: %s, skew: %d ms", hasQuorum, hasOneHost, acknowledgesStored, skewMillis);
- time.after(MAX_MILLIS, () -> time.fail(new IllegalStateException("The schedule does not end")));
- repeat(() -> 1_000, this::noticeDeadVoters);
-        cluster.coldStart(size); disturb(0); roles.forEach(role -> time.after(0, () -> call(Call.ENLIST, role)));
+        log("quorum: %s, one host: %s, stored: %s, skew: %d ms", hasQuorum, hasOneHost, acknowledgesStored, skewMillis);
+        time.after(MAX_MILLIS, () -> time.fail(new IllegalStateException("The schedule does not end")));
+        repeat(() -> 1_000, this::noticeDeadVoters);
+        cluster.coldStart(size);
+        disturb(0);
+        roles.forEach(role -> time.after(0, () -> call(Call.ENLIST, role)));
         repeat(() -> 1_000, invariants::checkProgress);
         int callMillis = any(List.of(500, 2_000, 10_000));
         repeat(() -> random.nextInt(callMillis), () -> call(any(List.of(Call.values())), any(roles)));
@@ -172,8 +175,8 @@ public final class WorkerSimulation {
         time.sleep(FAULTS_MILLIS);
         isQuiet = true;
         disturb(0);
-        time.sleepUntil(
-                () -> time.now() - Math.max(calmSince(), cluster.crashedAt) > QUIET_MILLIS && roles.stream().noneMatch(invariants::isCalled));
+        time.sleepUntil(() -> time.now() - Math.max(calmSince(), cluster.crashedAt) > QUIET_MILLIS
+                && roles.stream().noneMatch(invariants::isCalled));
         transactions.checkEffects();
         if (random.nextBoolean()) {
             stopAll();
@@ -211,7 +214,14 @@ public final class WorkerSimulation {
                 disturb(SimulatedCluster.DETECTION_MILLIS);
                 cluster.crash(center);
             }
-            case LEAVE -> { if (center.side.hasDatabase && !center.side.isUnaware) { cluster.join(center.side); } else { cluster.restart(center.side); } leave(center); }
+            case LEAVE -> {
+                if (center.side.hasDatabase && !center.side.isUnaware) {
+                    cluster.join(center.side);
+                } else {
+                    cluster.restart(center.side);
+                }
+                leave(center);
+            }
             case SHORT_FREEZE ->
                 freeze(center, random.nextInt(SimulatedCluster.DETECTION_MILLIS), random.nextInt(2) * 200);
             case SLOW_STORE -> store.slowUntil = disturb(random.nextInt(10_000) + 2_000) - 2_000;
@@ -259,7 +269,7 @@ public final class WorkerSimulation {
         List<Side> sides = cluster.sides;
         for (Side side : sides) {
             if (hasQuorum && random.nextInt(4) == 0) {
-                time.after(random.nextInt(2) * random.nextInt(millis + 1), () -> {
+                time.after((long) random.nextInt(2) * random.nextInt(millis + 1), () -> {
                     log("%s lose the database", side.centers);
                     side.hasDatabase = false;
                 });
@@ -306,7 +316,9 @@ public final class WorkerSimulation {
         }
         do {
             List<SimulatedInstance> group = new ArrayList<>();
-            for (int left = hasQuorum && rest.size() > 1 ? random.nextInt(1, rest.size()) : rest.size() / 2; left > 0; left--) {
+            for (int left = hasQuorum && rest.size() > 1 ? random.nextInt(1, rest.size()) : rest.size() / 2;
+                    left > 0;
+                    left--) {
                 group.add(rest.remove(random.nextInt(rest.size())));
             }
             groups.add(group);
@@ -338,7 +350,9 @@ public final class WorkerSimulation {
     private void stopAll() {
         isStopping = true;
         time.sleepUntil(() -> time.now() >= disturbedUntil
-                && isWhole() && roles.stream().noneMatch(invariants::isCalled) && cluster.active().stream().allMatch(center -> center.mandate().mayUseStore()));
+                && isWhole()
+                && roles.stream().noneMatch(invariants::isCalled)
+                && cluster.active().stream().allMatch(center -> center.mandate().mayUseStore()));
         long start = time.now();
         isUpset = true;
         while (!cluster.main().view.isEmpty() || cluster.restarts > 0) {
@@ -358,16 +372,21 @@ public final class WorkerSimulation {
 
     /** When the last injected fault ended that may delay turns. What workers do is no such fault. */
     long calmSince() {
-        return isUpset || leavers.stream().anyMatch(center -> center.isAlive) ? time.now() : Math.max(disturbedUntil, bereftAt); }
+        return isUpset || leavers.stream().anyMatch(center -> center.isAlive)
+                ? time.now()
+                : Math.max(disturbedUntil, bereftAt);
+    }
 
     /** Fewer than half of the voters must wait until the others are known to be dead. After a merge, all wait for a missing one. */
- private void noticeDeadVoters() {
+    private void noticeDeadVoters() {
         long patience = hasOneHost ? REUNION_MILLIS : Mandates.SILENCE_MILLIS;
         if (hasQuorum && time.now() - Math.max(disturbedUntil, cluster.crashedAt) < patience) {
             Set<UUID> voters = store.table.voters();
-            long living = cluster.main().centers.stream().filter(center -> voters.contains(center.process)).count();
+            long living = cluster.main().centers.stream()
+                    .filter(center -> voters.contains(center.process))
+                    .count();
             boolean hasRejoined = time.now() - cluster.dividedUntil < REUNION_MILLIS;
- bereftAt = (hasRejoined ? living : 2 * living) < voters.size() ? time.now() : bereftAt;
+            bereftAt = (hasRejoined ? living : 2 * living) < voters.size() ? time.now() : bereftAt;
         }
     }
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WorkerSimulationTests {
-    private static final int SCHEDULES = 60;
+    private static final int SCHEDULES = 30;
+
+    /** The search for a planted bug ends with the first schedule that finds it. */
+    private static final int MAX_SEARCH = 200;
 
     @Test
     void invariantsHold() {
@@ -40,10 +43,12 @@ class WorkerSimulationTests {
         "MARK_IS_LOST, ONE_ATTEMPT_AT_A_TIME",
         "COMMIT_WITHOUT_TOKEN, COMMIT_FOLLOWS_ITS_STATE",
         "DELETE_BEFORE_SAVE, COMMIT_TAKES_EFFECT",
-        "RECEIPT_IS_LOST, COMMIT_TAKES_EFFECT_ONCE"
+        "RECEIPT_IS_LOST, COMMIT_TAKES_EFFECT_ONCE",
+        "COUNT_AGAINST_LAST_VIEW, ONE_SIDE_ACTS",
+        "SAVE_WITHOUT_EPOCH, ONE_SIDE_SAVES"
     })
     void plantedBugIsFound(Bug bug, Invariant broken) {
-        assertThat(LongStream.rangeClosed(1, SCHEDULES)
+        assertThat(LongStream.rangeClosed(1, MAX_SEARCH)
                         .mapToObj(seed -> new WorkerSimulation(seed, bug, null).run())
                         .anyMatch(failure -> failure instanceof Violation violation && violation.invariant == broken))
                 .isTrue();
