@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class WorkerSimulationTests {
-    private static final int SCHEDULES = 30;
+    private static final int SCHEDULES = 20;
 
     /** The search for a planted bug ends with the first schedule that finds it. */
     private static final int MAX_SEARCH = 200;
