@@ -1,6 +1,5 @@
 package dev.dispatch.faults;
 
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dispatch.faults.Network.Host;
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A process of {@link LedgerApplication}. As in a container, it has a host name of its own and sees no other process. Thread-safe. */
 final class Instance {
