@@ -29,8 +29,7 @@ record Denials(UUID self, boolean isDiscovered) {
             return EFFECT
                     + (missing.isEmpty()
                             ? "it waits for the database, which decides who acts"
-                            : "it reaches neither the database nor %s. It goes on when it reaches either"
-                                    .formatted(names));
+                            : "it reaches neither the database nor %s. Check its network".formatted(names));
         }
         if (missing.isEmpty() && !roll.rivals().isEmpty()) {
             InstanceRow rival = roll.rivals().get(0);

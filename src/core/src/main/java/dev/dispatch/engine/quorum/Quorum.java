@@ -41,7 +41,7 @@ public final class Quorum {
     /** After such a pause of this process, another may have taken it for dead. */
     private static final Duration FREEZE = DeathWatch.SILENCE.dividedBy(2);
 
-    /** How long an instance that Hazelcast has reset for a merge waits for the other voters. They rejoin one by one. */
+    /** How long an instance that Hazelcast has reset for a merge waits for the others of its side. They rejoin one by one. */
     private static final Duration REUNION = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(Quorum.class);
@@ -80,6 +80,9 @@ public final class Quorum {
     private long wokeAt;
 
     private long resetAt;
+
+    /** Those that held data at the end of the last term. */
+    private List<UUID> companions = List.of();
 
     /** Identifies the round or retirement that is under way; null if none is. */
     private @Nullable Object pending;
@@ -136,8 +139,8 @@ public final class Quorum {
             if (!present.containsKey(id) && (peer.holdsData() || !electorate.hasResigned(peer.process()))) {
                 doubt();
                 if (peer.process().equals(self)) {
-                    wasApart = true;
                     resetAt = now;
+                    lostTerm = Math.min(lostTerm, highest); // the other side's rosters are not this one's to retire
                 }
             }
         });
@@ -159,6 +162,7 @@ public final class Quorum {
     private void doubt() {
         if (term != 0) {
             lostTerm = highest;
+            companions = holders();
             doubtedAt = nanoTime.getAsLong();
         }
         term = 0;
@@ -218,10 +222,11 @@ public final class Quorum {
     }
 
     private boolean isReady() {
-        // A reset drops all backups, so a voter that is still on its way has the only copies of its rosters
-        boolean awaitsVoters = nanoTime.getAsLong() - resetAt < REUNION.toNanos()
-                && !electorate.missing(together()).isEmpty();
-        return !peers.isMerging() && !awaitsVoters && !mustRetire() && !electorate.hasResigned(self);
+        // A reset drops all backups, so an instance that is still on its way has the only copies of its rosters
+        Set<UUID> together = together();
+        boolean awaitsOthers = nanoTime.getAsLong() - resetAt < REUNION.toNanos()
+                && !(electorate.missing(together).isEmpty() && together.containsAll(companions));
+        return !peers.isMerging() && !awaitsOthers && !mustRetire() && !electorate.hasResigned(self);
     }
 
     /** The rosters of an instance that was left out lack what the others have done. The store has that, even if they have ended. */
@@ -242,7 +247,8 @@ public final class Quorum {
         electorate.retain(members.values().stream().map(Peer::process).collect(Collectors.toSet()));
         Set<UUID> together = together();
         boolean isMajority = electorate.isMajority(together);
-        long epoch = electorate.hasVoter(together) ? 0 : electorate.voters().epoch();
+        boolean isStranded = !electorate.hasVoter(together) && !peers.isMerging();
+        long epoch = !isStranded ? 0 : electorate.voters().epoch();
         if (epoch > strandedIn) {
             // An instance can hold copies although it has never had a term
             lostTerm = (epoch + 1) * TERMS_PER_EPOCH - 1;
@@ -263,7 +269,7 @@ public final class Quorum {
             recordedAt = now;
         }
         if (!isMajority) {
-            wasApart = true;
+            wasApart |= isStranded || electorate.isVoter(self); // else a voter of this side sees to its rosters
             boolean mayWin = (next != null
                             || electorate.isAtLeastHalf(together)
                             || electorate.missing(together).isEmpty())

@@ -65,6 +65,7 @@ final class Mandates {
         world.cluster.sides.forEach(this::watch);
         List<Side> acting = world.cluster.sides.stream()
                 .filter(side -> !side.isOusted && term(side) != 0)
+                .filter(side -> side.view.stream().allMatch(member -> member.isAlive)) // it has yet to notice a crash
                 .toList();
         world.invariants.require(
                 Invariant.ONE_SIDE_ACTS,
@@ -75,7 +76,7 @@ final class Mandates {
     /** A side that acts without the database cannot know that another one takes it for dead, until it has the database again. */
     private void watch(Side side) {
         if (side.isOusted) {
-            side.isOusted = !side.hasDatabase
+            side.isOusted = (!side.hasDatabase && !side.centers.isEmpty())
                     || !side.centers.stream()
                             .map(SimulatedInstance::mandate)
                             .allMatch(mandate -> mandate.isDenied() || mandate.term() > oustingTerm);

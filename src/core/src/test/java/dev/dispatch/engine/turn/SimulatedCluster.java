@@ -498,7 +498,8 @@ final class SimulatedCluster {
 
     /** One side is reset, and its centers join another one by one. Blocks until each of its rosters is merged, in any order, and some twice. */
     void merge(Side side, Side into) {
-        time.sleepUntil(() -> Stream.of(side, into).allMatch(each -> each.isSettled() && !each.isOusted)
+        time.sleepUntil(() -> !isNearlyDead(side)
+                && Stream.of(side, into).allMatch(each -> each.isSettled() && !each.isOusted)
                 && side.centers.stream().allMatch(SimulatedInstance::responds)
                 && (world.hasQuorum || restarts == 0));
         world.log("%s rejoin %s", side.centers, into.centers);
@@ -527,6 +528,16 @@ final class SimulatedCluster {
             });
         }
         time.sleepUntil(() -> merging.isEmpty() && side.centers.stream().noneMatch(SimulatedInstance::isMerging));
+    }
+
+    /** Gives a side the database back before it is taken for dead in the middle of a merge, where {@link Mandates} would not see that. */
+    private boolean isNearlyDead(Side side) {
+        boolean isSilent = side.centers.stream()
+                .anyMatch(center -> center.quorum != null
+                        && time.now() - Math.max(center.startedAt, center.quorum.beatAt)
+                                > Mandates.SILENCE_MILLIS - 5_000);
+        side.hasDatabase |= isSilent && Mandates.term(side) != 0;
+        return isSilent && Mandates.term(side) != 0;
     }
 
     /** Until it has rejoined, a center is alone under a new id, and has no rosters. */
