@@ -338,8 +338,8 @@ public abstract class Roster {
         return false;
     }
 
-    /** Has a roster of a term up to this one count as {@linkplain #isStale stale}. */
-    public void retire(long term) {}
+    /** Called for the copy of another side, if this side has not loaded the roster yet. */
+    public void adopt() {}
 
     /** Merges a stale roster with one from the store, which may become the result. */
     public Roster refreshed(Roster loaded) {

@@ -352,11 +352,22 @@ public final class WorkerRoster extends Roster {
         return lineage.isStale();
     }
 
-    @Override
+    /** Has a roster of a term up to this one count as {@linkplain #isStale stale}. */
     public void retire(long term) {
         if (lineage.term() != 0 && lineage.term() <= term) {
             lineage = lineage.plus(lineage, true);
         }
+    }
+
+    /** The store may be ahead. Unless this copy is known to be stale, it keeps the workers that the store lacks, such as rejected ones. */
+    @Override
+    public void adopt() {
+        if (changes != null && lineage.term() != 0 && !isStale()) {
+            for (int slot = 0; slot < workers.size(); slot++) {
+                changes.add(workers.name[slot], null, workers.size());
+            }
+        }
+        retire(lineage.term());
     }
 
     /**

@@ -105,6 +105,14 @@ class WorkerMergeTests {
     }
 
     @Test
+    void adoptedCopyKeepsWorkersThatTheStoreHasRejected() {
+        WorkerRoster acting = loadedIn(1);
+        acting.adopt();
+        assertThat(acting.isStale()).isTrue();
+        assertThat(ada(acting.refreshed(WorkerRoster.stored(200)))).isEqualTo("running");
+    }
+
+    @Test
     void retiredCopyIsStaleUntilItMeetsALaterOne() {
         WorkerRoster retired = loadedIn(2);
         retired.retire(1);

@@ -54,7 +54,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
             Roster present = entry.getValue();
             Roster merged = Roster.merge(present == null ? other : present, other);
             if (present == null) {
-                merged.retire(Long.MAX_VALUE); // this side has yet to load it, and the store may be ahead
+                merged.adopt();
             }
             entry.setValue(merged);
             return true;

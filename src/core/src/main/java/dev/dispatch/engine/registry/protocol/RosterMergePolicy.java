@@ -13,7 +13,7 @@ public class RosterMergePolicy implements SplitBrainMergePolicy<Object, MergingV
     public Object merge(MergingValue<Object> merging, @Nullable MergingValue<Object> existing) {
         Object other = merging.getDeserializedValue();
         if (existing == null && other instanceof Roster roster) {
-            roster.retire(Long.MAX_VALUE); // as in MergeRoster
+            roster.adopt();
         }
         return existing == null ? other : combine(existing.getDeserializedValue(), other);
     }

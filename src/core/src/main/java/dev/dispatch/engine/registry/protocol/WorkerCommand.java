@@ -35,7 +35,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** See {@link Roster#retire}. */
+    /** See {@link WorkerRoster#retire}. */
     record Retire(long term) implements WorkerCommand<Boolean> {
         @Override
         public Boolean run(WorkerRoster roster) {
