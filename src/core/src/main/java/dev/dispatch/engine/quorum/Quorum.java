@@ -350,6 +350,7 @@ public final class Quorum {
                 term = highest;
                 lostTerm = 0;
                 wasApart = false;
+                resetAt -= REUNION.toNanos(); // the reunion is over
                 grant();
             }
             if (proposal != null) {

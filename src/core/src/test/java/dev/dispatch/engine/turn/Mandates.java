@@ -26,6 +26,8 @@ final class Mandates {
     /** Those that have been without the database for so long that they count as dead. */
     private final Set<Side> silent = new HashSet<>();
 
+    private final Set<Side> haveLostDatabase = new HashSet<>();
+
     private long oustingTerm;
 
     Mandates(WorkerSimulation world) {
@@ -85,7 +87,10 @@ final class Mandates {
         if (term(side) != 0) {
             haveActed.add(side);
         }
-        if (!side.hasDatabase
+        if (!side.hasDatabase) {
+            haveLostDatabase.add(side); // a heartbeat can still hang when the database is back
+        }
+        if (haveLostDatabase.contains(side)
                 && side.centers.stream()
                         .allMatch(center ->
                                 world.time.now() - Objects.requireNonNull(center.quorum).beatAt >= SILENCE_MILLIS)) {
