@@ -1,5 +1,6 @@
 package dev.dispatch.engine.registry;
 
+import java.util.UUID;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.LocalMemberResetException;
@@ -82,6 +83,7 @@ public record RosterClient(
         int mergesBefore = merges.started();
         long start = nanoTime.getAsLong();
         long term = awaitTerm(start, REFUSED);
+        Set<UUID> members = term == 0 ? Set.of() : instances.present();
         requireWritable();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
@@ -97,6 +99,10 @@ public record RosterClient(
                 return answers;
             }
             requireStillWritable(mergesBefore);
+            if (!members.containsAll(instances.present())) {
+                // Its merge may have kept the answer to the command, but not the change
+                throw new WorkersUnavailableException("An instance has joined during a failover; " + UNKNOWN, null);
+            }
             term = present;
         }
     }

@@ -45,9 +45,9 @@ final class Promises {
             return (worker == null || !worker.lives()) ? mayEnd : holds.test(worker);
         }
 
-        /** A copy from before the enlistment lacks the change, although nothing in it is wrong. */
+        /** A copy with an earlier or later worker of the name may lack the change, although nothing in it is wrong. */
         boolean isIn(Roster copy) {
-            return enlistedAt(copy, name) >= enlistedAt && isKeptBy(copy.find(name));
+            return enlistedAt(copy, name) == enlistedAt && isKeptBy(copy.find(name));
         }
 
         boolean isIn(@Nullable WorkerSnapshot row) {

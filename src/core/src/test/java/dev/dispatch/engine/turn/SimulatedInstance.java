@@ -154,12 +154,20 @@ final class SimulatedInstance {
         Instances centers = Stubs.of(
                 Instances.class,
                 Map.of(
-                        "self", none -> self,
-                        "process", none -> process,
-                        "processes", none -> side.processes,
-                        "isOutnumbered", none -> side.isOutnumbered && !side.isUnaware,
-                        "mandate", none -> mandate(),
-                        "areEnough", none -> true));
+                        "self",
+                        none -> self,
+                        "process",
+                        none -> process,
+                        "processes",
+                        none -> side.processes,
+                        "present",
+                        none -> side.peers.keySet(),
+                        "isOutnumbered",
+                        none -> side.isOutnumbered && !side.isUnaware,
+                        "mandate",
+                        none -> mandate(),
+                        "areEnough",
+                        none -> true));
         return new RosterClient(
                 rosters,
                 centers,
