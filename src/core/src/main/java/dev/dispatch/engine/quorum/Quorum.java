@@ -225,6 +225,7 @@ public final class Quorum {
         // A reset drops all backups, so an instance that is still on its way has the only copies of its rosters
         Set<UUID> together = together();
         boolean awaitsOthers = nanoTime.getAsLong() - resetAt < REUNION.toNanos()
+                && electorate.isVoter(self) // one that was left out must not hold up those that went on
                 && !(electorate.missing(together).isEmpty() && together.containsAll(companions));
         return !peers.isMerging() && !awaitsOthers && !mustRetire() && !electorate.hasResigned(self);
     }

@@ -298,7 +298,7 @@ public final class WorkerSimulation {
         Side main = cluster.main();
         main.hasDatabase = true;
         time.sleepUntil(() -> !main.isUnaware && !main.isOusted);
-        while (main.centers.size() + cluster.restarts < size) {
+        while (main.centers.stream().filter(center -> !center.isLeaving).count() + cluster.restarts < size) {
             cluster.join(main);
         }
         log("the split is over");
@@ -386,7 +386,8 @@ public final class WorkerSimulation {
                     .filter(center -> voters.contains(center.process))
                     .count();
             boolean hasRejoined = time.now() - cluster.dividedUntil < REUNION_MILLIS;
-            bereftAt = (hasRejoined ? living : 2 * living) < voters.size() ? time.now() : bereftAt;
+            boolean hasEnded = cluster.all.stream().anyMatch(center -> !center.isAlive);
+            bereftAt = (hasRejoined && hasEnded) || 2 * living < voters.size() ? time.now() : bereftAt;
         }
     }
 
