@@ -38,7 +38,8 @@ class StarterIT {
 
     /** What Dispatch and the workers of the host may add to its inventory. */
     private static final String OWN = "bean (counter\\w*|scopedTarget.counter): .*|bean .*: \\w+ dev\\.dispatch\\..*"
-            + "|bean dispatchWorkersRoutes: .*|(logger|clock) dev\\.dispatch\\..*";
+            + "|bean dispatchWorkersRoutes: .*|(logger|clock) dev\\.dispatch\\..*"
+            + "|system property dispatch\\.web\\.local: true"; // which the test sets
 
     @TempDir
     static Path folder;
@@ -205,7 +206,6 @@ class StarterIT {
     }
 
     private Program start(Host host, With with) throws IOException {
-
         List<String> flags = new ArrayList<>();
         if (with != With.BUNDLE) { // whose defaults open the console
             flags.add("-Ddispatch.web.local=true");
