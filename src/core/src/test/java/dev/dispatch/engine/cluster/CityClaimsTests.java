@@ -13,8 +13,10 @@ import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.TestSettings;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -66,6 +68,26 @@ class CityClaimsTests {
         });
 
         assertThat(self.city()).isEqualTo("Metropolis");
+    }
+
+    @Test
+    void afterAMergeAnApplicationGivesUpItsCityButACenterDoesNot() {
+        HazelcastInstance member = factory.newHazelcastInstance(config());
+        UUID other = factory.newHazelcastInstance(config())
+                .getCluster()
+                .getLocalMember()
+                .getUuid();
+        DispatchProperties properties = TestSettings.of();
+        CityClaims claims = new CityClaims(member, new InstanceConfiguration().passwordKey(properties), properties);
+        member.getMap(CityClaims.MAP).set("Gotham", new Claim(other, "", ""));
+        LocalInstance center = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
+        center.extend(() -> "", UnaryOperator.identity());
+        LocalInstance application = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
+
+        assertThatThrownBy(() -> claims.renew(center)).hasMessageContaining("Gotham is taken");
+        claims.renew(application);
+
+        assertThat(application.city()).isEqualTo("Metropolis");
     }
 
     private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {

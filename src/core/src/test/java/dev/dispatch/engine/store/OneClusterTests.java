@@ -13,6 +13,7 @@ import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -33,12 +35,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.web.client.RestClient;
 
 /** Instances that share a store, or a cluster, but not both. */
 @Tag("cluster")
@@ -59,11 +63,14 @@ class OneClusterTests {
     }
 
     private ConfigurableApplicationContext start(String url, String... settings) {
+        return application(url).run(settings);
+    }
+
+    private SpringApplicationBuilder application(String url) {
         return ItemApplication.on(TestDatabase.connect(url))
                 .web(WebApplicationType.NONE)
                 .initializers((ConfigurableApplicationContext context) -> contexts.add(context))
-                .properties("dispatch.cluster.name=shop", "logging.level.dev.dispatch.engine.quorum=info")
-                .run(settings);
+                .properties("dispatch.cluster.name=shop", "logging.level.dev.dispatch.engine.quorum=info");
     }
 
     private CompletableFuture<ConfigurableApplicationContext> startBeside(String url, String... settings) {
@@ -105,6 +112,42 @@ class OneClusterTests {
         assertThat(workers(second.join()).find("Ada").orElseThrow().state().count())
                 .isEqualTo(7);
         assertThat(output).containsOnlyOnce("This instance takes no turns and no changes");
+    }
+
+    @Test
+    void instanceThatMayNotActSaysSoInItsHealthAndConsole() {
+        String url = TestDatabase.SQLITE.create(folder);
+        ConfigurableApplicationContext first = start(url);
+        int port = FreePorts.first();
+        CompletableFuture<ConfigurableApplicationContext> second = CompletableFuture.supplyAsync(
+                () -> application(url)
+                        .web(WebApplicationType.SERVLET)
+                        .run(
+                                "--server.port=" + port,
+                                "--spring.security.user.password=secret",
+                                "--spring.security.user.roles=DISPATCH",
+                                "--management.endpoint.health.show-details=always",
+                                "--management.endpoint.health.probes.enabled=true"),
+                new SimpleAsyncTaskExecutor());
+        Function<String, String> get = path -> RestClient.create("http://127.0.0.1:" + port)
+                .get()
+                .uri(path)
+                .headers(headers -> headers.setBasicAuth("user", "secret"))
+                .exchangeForRequiredValue(
+                        (request, response) -> response.getStatusCode().value() + " " + response.bodyTo(String.class));
+
+        await().atMost(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .until(() -> get.apply("/actuator/health/liveness").startsWith("200"));
+        assertThat(get.apply("/actuator/health/readiness")).startsWith("503");
+        for (String path : List.of("/actuator/health", "/dispatch/api/centers", "/dispatch/api/workers")) {
+            await().untilAsserted(
+                            () -> assertThat(get.apply(path)).contains("Set dispatch.cluster.discovery=database"));
+        }
+
+        first.close();
+        second.join();
+        assertThat(get.apply("/actuator/health/readiness")).startsWith("200");
     }
 
     @Test

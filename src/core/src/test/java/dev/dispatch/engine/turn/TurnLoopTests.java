@@ -11,6 +11,7 @@ import static org.mockito.ArgumentMatchers.contains;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.atLeastOnce;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.times;
@@ -21,6 +22,7 @@ import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -137,6 +139,31 @@ class TurnLoopTests {
     void sweepsDoNotPileUpWhileRostersAreSlow() {
         run(loop(new CompletableFuture<>()), 4_000);
         verify(client.rosters(), times(2)).sweep(any());
+    }
+
+    @Test
+    void turnsOfAnExchangeDoNotBeginIfAnInstanceWasLostMeanwhile() {
+        WorkerRoster roster = rosterOf(1);
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        Mandate next = new Mandate(Mandate.State.GRANTED, 2, 1, "");
+        Rosters rosters = client.rosters();
+        doAnswer(call -> {
+                    WorkerRoster.Answer answer = roster.exchange(call.getArgument(1));
+                    mandate = answer.due().isEmpty() || mandate.equals(next) ? mandate : Mandate.PENDING;
+                    return CompletableFuture.completedStage(answer);
+                })
+                .when(rosters)
+                .exchange(eq(7), any());
+        AtomicInteger turns = new AtomicInteger();
+        worker = (state, turn) -> "turn " + turns.incrementAndGet();
+
+        run(loop, 2_000);
+        assertThat(mandate).isEqualTo(Mandate.PENDING);
+        assertThat(turns).hasValue(0);
+
+        mandate = next;
+        run(loop, 500);
+        assertThat(turns).hasValueGreaterThan(0);
     }
 
     @Test
