@@ -262,7 +262,7 @@ final class WorkerEngine
         candidacy.ifPresent(Candidacy::stop);
     }
 
-    /** Opens the store, if there is one. An isolated test is alone, whoever else uses the store. */
+    /** Opens the store, if there is one. An isolated test gets no quorum, so it waits for no other instance. */
     private @Nullable Candidacy openStore(Set<String> ownKinds) {
         DispatchProperties properties = context.getBean(DispatchProperties.class);
         TaskFailures failures = context.getBean(TaskFailures.class);
