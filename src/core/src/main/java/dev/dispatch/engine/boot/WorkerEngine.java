@@ -23,6 +23,7 @@ import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.ClusterWatch;
 import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
@@ -94,6 +95,10 @@ final class WorkerEngine
     private volatile Optional<Candidacy> candidacy = Optional.empty();
 
     private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
+
+    /** Empty without kinds, and before the start. */
+    private volatile Optional<ClusterWatch> watch = Optional.empty();
+
     private @Nullable ConfigurableListableBeanFactory application;
     private boolean awaitsReadiness;
     private volatile boolean isAdmitted;
@@ -283,20 +288,34 @@ final class WorkerEngine
         List<PoolGate> gates = ApplicationPool.findAll(Objects.requireNonNull(application)).stream()
                 .map(pool -> new PoolGate(pool, clock))
                 .toList();
-        kinds.values().forEach(kind -> start(kind, properties, heap, gates));
+        HazelcastInstance member = context.getBean(HazelcastInstance.class);
+        TaskFailures failures = context.getBean(TaskFailures.class);
+        kinds.forEach((kind, runner) ->
+                clients.put(kind, runner.connect(member, instances(), store.isPresent(), properties, failures)));
+        watch = clients.values().stream()
+                .findAny()
+                .map(any -> ClusterWatch.start(member, any, clock, failures.of("cluster-watch")));
+        InstantSource clusterClock = context.getBean("clusterClock", InstantSource.class);
+        kinds.forEach((kind, runner) -> runner.start(
+                member,
+                Objects.requireNonNull(clients.get(kind)),
+                watch.orElseThrow(),
+                heap,
+                store,
+                gates,
+                clusterClock,
+                failures));
         context.getBean(Drain.class).awaitTurns(() -> kinds.values().stream().allMatch(KindRunner::isIdle));
         Map<String, Rosters> rosters = new HashMap<>();
         clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
-        boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED
-                || kinds.values().stream()
-                        .anyMatch(runner -> runner.kind().settings().awaitStore());
+        boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED;
         Map<String, OutboxRelay.Kind> relayed = new HashMap<>();
         kinds.forEach((kind, runner) -> relayed.put(kind, runner.relayed()));
         store.ifPresent(opened -> {
-            WakeStore.listen(context.getBean(HazelcastInstance.class), opened.relay(relayed));
+            WakeStore.listen(member, opened.relay(relayed));
             opened.start(rosters, isAwaited);
         });
-        Cluster cluster = context.getBean(HazelcastInstance.class).getCluster();
+        Cluster cluster = member.getCluster();
         // Only this instance can hold the workers of a kind that the others lack
         if (cluster.getMembers().stream()
                 .allMatch(other ->
@@ -315,16 +334,6 @@ final class WorkerEngine
             log.warn("Workers are lost when the last instance stops; dispatch.store.type=application keeps them in the "
                     + "database of the application");
         }
-    }
-
-    private void start(KindRunner<?> runner, DispatchProperties properties, HeapBudget heap, List<PoolGate> gates) {
-        HazelcastInstance member = context.getBean(HazelcastInstance.class);
-        TaskFailures failures = context.getBean(TaskFailures.class);
-        String kind = runner.kind().name();
-        RosterClient client = runner.connect(member, instances(), store.isPresent(), properties, failures);
-        clients.put(kind, client);
-        runner.start(
-                member, client, heap, store, gates, context.getBean("clusterClock", InstantSource.class), failures);
     }
 
     /**
@@ -371,6 +380,7 @@ final class WorkerEngine
         // acknowledged
         kinds.values().forEach(kind -> kind.refuse("This instance is stopping, and accepts no more calls"));
         kinds.values().forEach(KindRunner::stop);
+        watch.ifPresent(ClusterWatch::stop);
         store.ifPresent(WorkerStore::stop);
         candidacy.ifPresent(Candidacy::stop);
         store.ifPresent(WorkerStore::close);

@@ -55,8 +55,6 @@ public class RosterMerges implements LifecycleListener, AutoCloseable {
         this.dependents = dependents;
         this.failures = failures.of("merge");
         hazelcast.getLifecycleService().addLifecycleListener(this);
-        var unused =
-                thread.scheduleWithFixedDelay(logged(this::mergeAll), RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
     }
 
     /** The number of merges that have started, complete or not. */
@@ -81,7 +79,7 @@ public class RosterMerges implements LifecycleListener, AutoCloseable {
             }
             case MERGED, MERGE_FAILED -> {
                 rejoining = false;
-                thread.execute(logged(this::mergeAll));
+                thread.execute(this::mergeUntilDone);
             }
             default -> {}
         }
@@ -91,6 +89,13 @@ public class RosterMerges implements LifecycleListener, AutoCloseable {
         Roster copy = rosters.copy(key);
         if (copy != null) {
             unmerged.add(() -> rosters.submit(key, new RosterCommand.MergeRoster(copy)));
+        }
+    }
+
+    private void mergeUntilDone() {
+        logged(this::mergeAll).run();
+        if (!rejoining && inProgress() && !thread.isShutdown()) {
+            var unused = thread.schedule(this::mergeUntilDone, RETRY_SECONDS, TimeUnit.SECONDS);
         }
     }
 

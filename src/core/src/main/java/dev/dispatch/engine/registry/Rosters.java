@@ -7,8 +7,10 @@ import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
+import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -46,6 +48,7 @@ public class Rosters {
     final String whyMissing;
     private final boolean stored;
     private final Map<Integer, Integer> keyOfPartition = new HashMap<>();
+    private final Map<Integer, Partition> partitionOfKey = new HashMap<>();
     private final Set<Integer> keys;
     private volatile boolean complete;
 
@@ -65,6 +68,7 @@ public class Rosters {
             keyOfPartition.putIfAbsent(partitions.getPartition(key).getPartitionId(), key);
         }
         this.keys = Set.copyOf(keyOfPartition.values());
+        keys.forEach(key -> partitionOfKey.put(key, partitions.getPartition(key)));
     }
 
     /** The configuration of maps of rosters; the name can have a wildcard. */
@@ -89,8 +93,10 @@ public class Rosters {
     }
 
     /** Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done the same. */
-    public CompletionStage<WorkerRoster.Answer> exchange(int key, WorkerRoster.Exchange exchange) {
-        WorkerCommand.HandOut command = new WorkerCommand.HandOut(new WorkerCommand.ExchangeTurns(exchange, !stored));
+    public CompletionStage<WorkerRoster.Answer> exchange(
+            int key, WorkerRoster.Exchange exchange, WorkerRoster.Watcher watcher) {
+        WorkerCommand.HandOut command =
+                new WorkerCommand.HandOut(new WorkerCommand.ExchangeTurns(exchange, !stored), watcher);
         return submit(key, command).thenApplyAsync(command::answer, Runnable::run);
     }
 
@@ -154,6 +160,11 @@ public class Rosters {
 
     public <R> CompletionStage<Map<Integer, R>> submit(
             Set<Integer> keys, EntryProcessor<Integer, Roster, R> processor) {
+        if (keys.size() == 1 && processor instanceof ReadOnly) { // takes a fraction of the time
+            int key = keys.iterator().next();
+            return submit(key, processor)
+                    .thenApplyAsync(answer -> answer == null ? Map.of() : Map.of(key, answer), Runnable::run);
+        }
         return guarded(() -> map.submitToKeys(keys, processor));
     }
 
@@ -192,7 +203,7 @@ public class Rosters {
 
     public Optional<Member> owner(int key) {
         try {
-            return Optional.ofNullable(partitions.getPartition(key).getOwner());
+            return Optional.ofNullable(partitionOfKey.get(key)).map(Partition::getOwner);
         } catch (HazelcastInstanceNotActiveException e) {
             return Optional.empty(); // this instance has left
         }

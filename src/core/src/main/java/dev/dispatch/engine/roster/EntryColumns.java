@@ -1,43 +1,152 @@
 package dev.dispatch.engine.roster;
 
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** The columns of a {@link WorkerRoster}. */
+/** The columns of a {@link WorkerRoster}, with an index of deadlines. A worker that only sleeps has no object but its name and state. */
 final class EntryColumns extends WorkerColumns {
-    WorkerEntry[] entries = {};
+    private static final int VERSION = 0;
+    private static final int LAST_DUE_AT = 1;
+    private static final int SCHEDULE = 2;
+    private static final int PLANNED_AT = 3;
+    private static final int TERM = 4;
+    private static final int TOOK_AND_EDIT = 5;
+    private static final int WIDTH = 6;
 
-    EntryColumns() {
+    final DeadlineIndex deadlines = new DeadlineIndex(this::dueAt);
+
+    private final LongConsumer onDeadline;
+    private final BitSet running = new BitSet();
+    private long[] numbers = {};
+    private byte[][] states = {};
+
+    /** The entries of workers that run, are held or paused, or have failed. */
+    private @Nullable WorkerEntry[] eventful = {};
+
+    /** {@code onDeadline} gets the new deadline of each worker that is added or changed. */
+    EntryColumns(LongConsumer onDeadline) {
         super(WorkerEntry.SORT_KEYS);
+        this.onDeadline = onDeadline;
+    }
+
+    WorkerEntry entry(int slot) {
+        WorkerEntry whole = eventful[slot];
+        int row = slot * WIDTH;
+        return whole != null
+                ? whole
+                : new WorkerEntry(
+                        states[slot],
+                        numbers[row + VERSION],
+                        numbers[row + LAST_DUE_AT],
+                        (int) (numbers[row + TOOK_AND_EDIT] >> Integer.SIZE),
+                        0,
+                        false,
+                        0,
+                        null,
+                        null,
+                        numbers[row + SCHEDULE],
+                        numbers[row + PLANNED_AT],
+                        (int) numbers[row + TOOK_AND_EDIT],
+                        numbers[row + TERM]);
+    }
+
+    /** Must also follow each change of {@link #nextTurnAt}. */
+    void set(int slot, WorkerEntry entry) {
+        write(slot, entry);
+        deadlines.update(slot);
+        onDeadline.accept(dueAt(slot));
+    }
+
+    private void write(int slot, WorkerEntry entry) {
+        boolean sleeps = entry.attempt() == null
+                && entry.failure() == null
+                && entry.heldUntil() == 0
+                && entry.losses() == 0
+                && !entry.paused();
+        eventful[slot] = sleeps ? null : entry;
+        running.set(slot, entry.attempt() != null);
+        states[slot] = entry.state();
+        int row = slot * WIDTH;
+        numbers[row + VERSION] = entry.version();
+        numbers[row + LAST_DUE_AT] = entry.lastDueAt();
+        numbers[row + SCHEDULE] = entry.schedule();
+        numbers[row + PLANNED_AT] = entry.plannedAt();
+        numbers[row + TERM] = entry.term();
+        numbers[row + TOOK_AND_EDIT] =
+                ((long) entry.tookMillis() << Integer.SIZE) | Integer.toUnsignedLong(entry.edit());
+    }
+
+    /** When the next attempt may begin; {@link Roster#NEVER} if that depends on something else than time. */
+    private long dueAt(int slot) {
+        if (slot >= size()) {
+            return Roster.NEVER;
+        }
+        WorkerEntry entry = eventful[slot];
+        if (entry == null) {
+            return nextTurnAt[slot];
+        }
+        return entry.attempt() != null || entry.paused() ? Roster.NEVER : Math.max(nextTurnAt[slot], entry.heldUntil());
+    }
+
+    /** The slots of the workers with an attempt. */
+    int[] running() {
+        return running.stream().toArray();
+    }
+
+    WorkerEntry[] entries() {
+        return IntStream.range(0, size()).mapToObj(this::entry).toArray(WorkerEntry[]::new);
+    }
+
+    /** Sets the entries of all workers, after {@link #load}. */
+    void loadEntries(WorkerEntry[] entries) {
+        allocate(entries.length);
+        for (int slot = 0; slot < entries.length; slot++) {
+            write(slot, entries[slot]);
+        }
+        deadlines.rebuild(entries.length);
     }
 
     @Override
     protected Record state(int slot) {
-        return entries[slot];
+        return entry(slot);
     }
 
     @Override
     protected void setState(int slot, Record state) {
-        entries[slot] = (WorkerEntry) state;
+        set(slot, (WorkerEntry) state);
     }
 
     @Override
     protected void copyState(WorkerColumns from, int fromSlot, int slot) {
-        entries[slot] = ((EntryColumns) from).entries[fromSlot];
+        set(slot, ((EntryColumns) from).entry(fromSlot));
     }
 
     @Override
     protected void resizeStates(int capacity) {
-        entries = Arrays.copyOf(entries, capacity);
+        allocate(capacity);
+        deadlines.rebuild(capacity);
+    }
+
+    private void allocate(int capacity) {
+        numbers = Arrays.copyOf(numbers, capacity * WIDTH);
+        states = Arrays.copyOf(states, capacity);
+        eventful = Arrays.copyOf(eventful, capacity);
     }
 
     @Override
     protected void clearState(int slot) {
-        entries[slot] = null;
+        states[slot] = null;
+        eventful[slot] = null;
+        running.clear(slot);
+        deadlines.update(slot);
     }
 
     @Override
     protected boolean isBehind(int slot, WorkerColumns other, int otherSlot) {
-        int order = WorkerEntry.ORDER.compare(entries[slot], ((EntryColumns) other).entries[otherSlot]);
+        int order = WorkerEntry.ORDER.compare(entry(slot), ((EntryColumns) other).entry(otherSlot));
         return order == 0 ? nextTurnAt[slot] > other.nextTurnAt[otherSlot] : order < 0;
     }
 }

@@ -101,11 +101,6 @@ public abstract class Roster {
     /** Called before a command removes a worker. */
     protected void beforeTermination(int slot) {}
 
-    /** When a worker needs attention; not before its deadline, and {@link #NEVER} if that depends on something else than time. */
-    protected long dueAt(int slot) {
-        return workers.nextTurnAt[slot];
-    }
-
     public int size() {
         return workers.size();
     }
@@ -176,6 +171,11 @@ public abstract class Roster {
     /** Whether this member is the home of the roster. */
     public boolean isAt(UUID member) {
         return placements.isAt(member);
+    }
+
+    /** Whether this member is the home, and needs no exchange to learn of due turns. */
+    public boolean isServedBy(UUID member) {
+        return isAt(member);
     }
 
     /** The last placements, the latest last; empty until it has a home. */
@@ -292,9 +292,7 @@ public abstract class Roster {
     public long nextDueAt() {
         long next = workers.size() > 0 ? NEVER : nextExpiry();
         for (int slot = 0; slot < workers.size(); slot++) {
-            if (workers.nextTurnAt[slot] < next) {
-                next = Math.min(next, dueAt(slot));
-            }
+            next = Math.min(next, workers.nextTurnAt[slot]);
         }
         return next;
     }

@@ -4,8 +4,7 @@ import java.util.Arrays;
 import java.util.function.IntToLongFunction;
 
 /**
- * Workers in arrays of primitives. A slot is a row. Slots are dense, so finding due turns is one scan over {@link #nextTurnAt}: a few
- * microseconds for 4,000 workers, without a priority queue to maintain. A subclass adds the columns of the states.
+ * Workers in arrays of primitives. A slot is a row. Slots are dense. A subclass adds the columns of the states.
  */
 public abstract class WorkerColumns {
     private static final int MIN_LENGTH = 8;
@@ -101,12 +100,13 @@ public abstract class WorkerColumns {
     /** Removes a worker and moves the last one into its slot. */
     void remove(int slot) {
         index.remove(slot, name);
-        int last = --size;
+        int last = size - 1;
         if (slot != last) {
             index.move(last, slot, name);
             name[slot] = name[last];
             copy(this, last, slot);
         }
+        size = last;
         name[last] = null;
         clearState(last);
         if (name.length > MIN_LENGTH && size < name.length / 4) {

@@ -18,8 +18,6 @@ import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class WorkerRoster extends Roster {
     /** How soon a worker is looked at again that waits for a namesake, another suspect or the store. */
     private static final long RECHECK_MILLIS = 50;
+
+    /** An exchange looks past so many workers that wait for the store. The store saves the oldest changes first. */
+    private static final int MAX_UNSAVED_SKIPPED = 1_000;
 
     private static final long HOLD_MILLIS = 1_000;
 
@@ -41,11 +42,12 @@ public final class WorkerRoster extends Roster {
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
     /** The heap for one copy of a worker without its name and state, and for a tombstone, a trace or the answer to a command. */
-    private static final int WORKER_BYTES = 200;
+    private static final int WORKER_BYTES = 170;
 
     private static final int ENTRY_BYTES = 150;
 
     private final EntryColumns workers;
+    private final Home home;
 
     /** The running attempts of workers that were terminated, by name. */
     private final Map<String, Attempt> orphans = new TreeMap<>();
@@ -69,6 +71,38 @@ public final class WorkerRoster extends Roster {
     private boolean isMerged;
 
     private Lineage lineage = Lineage.NONE;
+
+    /** Hears what happens to a roster between two exchanges of its home. Runs on the partition thread, so it must not block. */
+    public interface Watcher {
+        /** A turn is due at this time, earlier than the last answer or call said. */
+        void dueAt(long time);
+
+        /** The roster has moved, or another object takes its place. No more calls follow. */
+        void replaced();
+    }
+
+    /** The link to the process in which this object lives. No copy has it, and no change depends on it. */
+    private static final class Home {
+        @Nullable
+        Watcher watcher;
+
+        long announced;
+        boolean awaitsSave;
+
+        void announce(long dueAt) {
+            if (dueAt < announced && watcher != null) {
+                announced = dueAt;
+                watcher.dueAt(dueAt);
+            }
+        }
+
+        void release() {
+            if (watcher != null) {
+                watcher.replaced();
+            }
+            watcher = null;
+        }
+    }
 
     /**
      * What a process tells the roster.
@@ -239,12 +273,20 @@ public final class WorkerRoster extends Roster {
      * @param nextTurnAt when the next turn is due that no process has yet
      * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
      * @param hasSuspect whether the turn of a suspect is due that no process has yet
+     * @param awaitsSave whether a due turn waits for the store
+     * @param isAtHome false if the roster is elsewhere or not loaded; then it has no {@link Watcher}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Answer(
-            List<WorkerSnapshot> due, long[] revoked, long nextTurnAt, long waitingSince, boolean hasSuspect) {
+            List<WorkerSnapshot> due,
+            long[] revoked,
+            long nextTurnAt,
+            long waitingSince,
+            boolean hasSuspect,
+            boolean awaitsSave,
+            boolean isAtHome) {
         public Answer(long[] revoked) {
-            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false);
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, false);
         }
     }
 
@@ -282,11 +324,16 @@ public final class WorkerRoster extends Roster {
             boolean isStale) {}
 
     public WorkerRoster() {
-        this(new EntryColumns());
+        this(new Home());
     }
 
-    private WorkerRoster(EntryColumns workers) {
+    private WorkerRoster(Home home) {
+        this(home, new EntryColumns(home::announce));
+    }
+
+    private WorkerRoster(Home home, EntryColumns workers) {
         super(workers);
+        this.home = home;
         this.workers = workers;
     }
 
@@ -304,7 +351,7 @@ public final class WorkerRoster extends Roster {
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
         restored.lineage = new Lineage(extras.terms(), extras.isStale());
-        restored.workers.entries = extras.entries();
+        restored.workers.loadEntries(extras.entries());
         for (int i = 0; i < extras.orphans().length; i++) {
             restored.orphans.put(extras.orphans()[i], extras.attempts()[i]);
         }
@@ -322,7 +369,7 @@ public final class WorkerRoster extends Roster {
 
     public Extras extras() {
         return new Extras(
-                Arrays.copyOf(workers.entries, workers.size()),
+                workers.entries(),
                 orphans.keySet().toArray(String[]::new),
                 orphans.values().toArray(Attempt[]::new),
                 traces.keySet().toArray(String[]::new),
@@ -356,6 +403,7 @@ public final class WorkerRoster extends Roster {
     public void retire(long term) {
         if (lineage.term() != 0 && lineage.term() <= term) {
             lineage = lineage.plus(lineage, true);
+            home.release();
         }
     }
 
@@ -377,6 +425,7 @@ public final class WorkerRoster extends Roster {
     @Override
     protected Roster mergedWith(Roster roster) {
         WorkerRoster other = (WorkerRoster) roster;
+        home.release();
         if (lineage.continues(other.lineage)) {
             return this;
         }
@@ -410,7 +459,7 @@ public final class WorkerRoster extends Roster {
             int slot = later.workers.find(name);
             return slot == NameIndex.ABSENT
                     ? workers.find(name) != NameIndex.ABSENT && !isUnsaved.test(name)
-                    : later.workers.entries[slot].term() > lineage.term();
+                    : later.workers.entry(slot).term() > lineage.term();
         };
         WorkerRoster news = of(snapshot(), extras());
         news.forget(isOutdated);
@@ -421,7 +470,7 @@ public final class WorkerRoster extends Roster {
     @Override
     protected void beforeTermination(int slot) {
         traces.remove(workers.name[slot]);
-        Attempt attempt = workers.entries[slot].attempt();
+        Attempt attempt = workers.entry(slot).attempt();
         if (attempt != null) {
             orphans.put(workers.name[slot], attempt);
         }
@@ -438,12 +487,18 @@ public final class WorkerRoster extends Roster {
     }
 
     @Override
-    protected long dueAt(int slot) {
-        WorkerEntry entry = workers.entries[slot];
-        if (entry.attempt() != null) {
-            return isMerged ? workers.nextTurnAt[slot] : Roster.NEVER;
+    public long nextDueAt() {
+        if (workers.size() == 0) {
+            return super.nextDueAt();
         }
-        return entry.paused() ? Roster.NEVER : Math.max(workers.nextTurnAt[slot], entry.heldUntil());
+        return Arrays.stream(isMerged ? workers.running() : new int[0])
+                .mapToLong(slot -> workers.nextTurnAt[slot])
+                .reduce(workers.deadlines.earliest(), Math::min);
+    }
+
+    @Override
+    public boolean isServedBy(UUID member) {
+        return isAt(member) && home.watcher != null;
     }
 
     /** Enlists workers whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
@@ -490,8 +545,8 @@ public final class WorkerRoster extends Roster {
     /** The wait for the outbox begins when turns could: the cluster may have had too few instances since the load. */
     private void limitHolds(long now) {
         for (int slot = 0; slot < workers.size(); slot++) {
-            if (workers.entries[slot].heldUntil() == UNTIL_FIRST_HOME) {
-                workers.entries[slot] = workers.entries[slot].held(now + OUTBOX_MILLIS);
+            if (workers.entry(slot).heldUntil() == UNTIL_FIRST_HOME) {
+                workers.set(slot, workers.entry(slot).held(now + OUTBOX_MILLIS));
             }
         }
     }
@@ -499,8 +554,8 @@ public final class WorkerRoster extends Roster {
     /** A suspect keeps its own hold. */
     private void hold(String name, long until) {
         int slot = workers.find(name);
-        if (slot != NameIndex.ABSENT && !workers.entries[slot].isSuspect()) {
-            workers.entries[slot] = workers.entries[slot].held(until);
+        if (slot != NameIndex.ABSENT && !workers.entry(slot).isSuspect()) {
+            workers.set(slot, workers.entry(slot).held(until));
         }
     }
 
@@ -515,11 +570,12 @@ public final class WorkerRoster extends Roster {
     }
 
     @Override
-    public boolean markSaved(UUID home, long position, boolean all) {
+    public boolean markSaved(UUID member, long position, boolean all) {
         boolean advances = changes != null && position > changes.start();
-        boolean isRecorded = super.markSaved(home, position, all);
+        boolean isRecorded = super.markSaved(member, position, all);
         if (isRecorded && advances) {
             receipts.values().removeIf(applied -> applied <= position);
+            home.announce(home.awaitsSave ? workers.deadlines.earliest() : NEVER);
         }
         return isRecorded;
     }
@@ -535,7 +591,7 @@ public final class WorkerRoster extends Roster {
         long bytes = (long) ENTRY_BYTES
                 * (tombstones(Tombstone.Cause.TERMINATED).entries.size() + processed.entries.size() + traces.size());
         for (int slot = 0; slot < workers.size(); slot++) {
-            WorkerEntry entry = workers.entries[slot];
+            WorkerEntry entry = workers.entry(slot);
             failing += entry.isFailing() ? 1 : 0;
             paused += entry.paused() ? 1 : 0;
             bytes += bytes(workers.name[slot], entry.state());
@@ -577,9 +633,11 @@ public final class WorkerRoster extends Roster {
         if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
             return Update.OUTDATED;
         }
-        WorkerEntry entry = workers.entries[slot];
+        WorkerEntry entry = workers.entry(slot);
         if (entry.attempt() != null || entry.revision() != revision) {
-            workers.entries[slot] = entry.held(now + HOLD_MILLIS);
+            // A flood of conflicting updates must not keep a due turn from beginning
+            boolean isStarved = entry.attempt() == null && workers.nextTurnAt[slot] < now - HOLD_MILLIS;
+            workers.set(slot, isStarved ? entry : entry.held(now + HOLD_MILLIS));
             return entry.attempt() != null ? Update.BUSY : Update.OUTDATED;
         }
         change(slot, entry.updated(state, isEqual, next, nextVersion(entry, now)), next.at(), true);
@@ -597,7 +655,7 @@ public final class WorkerRoster extends Roster {
         int[] rescheduled = {0};
         deadlines.forEach(result -> {
             int slot = workers.find(result.name());
-            WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entries[slot];
+            WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);
             if (entry != null && entry.attempt() == null && entry.revision() == result.token()) {
                 change(slot, entry.rescheduled(result.next()), result.next().at(), true);
                 rescheduled[0]++;
@@ -622,7 +680,7 @@ public final class WorkerRoster extends Roster {
         }
         int steered = 0;
         for (int slot : selection.slots(workers)) {
-            WorkerEntry entry = workers.entries[slot];
+            WorkerEntry entry = workers.entry(slot);
             long next = workers.nextTurnAt[slot];
             if (steering == Steering.RUN) {
                 if (entry.paused()) {
@@ -648,16 +706,20 @@ public final class WorkerRoster extends Roster {
     }
 
     private void change(int slot, WorkerEntry entry, long nextTurnAt, boolean isToBeSaved) {
-        workers.entries[slot] =
-                entry.version() == workers.entries[slot].version() ? entry : entry.changedIn(lineage.term());
         workers.nextTurnAt[slot] = nextTurnAt;
+        workers.set(slot, entry.version() == workers.entry(slot).version() ? entry : entry.changedIn(lineage.term()));
         if (isToBeSaved && changes != null) {
             changes.add(workers.name[slot], null, workers.size());
         }
     }
 
-    /** Ends attempts and begins others. */
+    /** The same as a backup replays it, or for a caller that asks {@link #nextDueAt} itself. */
     public Answer exchange(Exchange exchange) {
+        return exchange(exchange, null);
+    }
+
+    /** Ends attempts and begins others. The watcher counts if the exchange is from the home. */
+    public Answer exchange(Exchange exchange, @Nullable Watcher watcher) {
         if (exchanges.getOrDefault(exchange.process(), Long.MIN_VALUE) >= exchange.firstToken()) {
             return new Answer(new long[0]);
         }
@@ -666,6 +728,10 @@ public final class WorkerRoster extends Roster {
         if (request != null) {
             exchanges.keySet().retainAll(request.processes());
             isOutnumbered = request.isOutnumbered();
+            if (!isAt(exchange.here().centerId())) {
+                home.release();
+            }
+            home.watcher = null; // the answer tells all
         }
         exchanges.put(exchange.process(), exchange.firstToken());
         long now = exchange.here().since().toEpochMilli();
@@ -681,98 +747,89 @@ public final class WorkerRoster extends Roster {
             limitHolds(now);
             endForeignAttempts(exchange.process(), request.processes());
         }
-        Set<Long> running = Arrays.stream(exchange.running()).boxed().collect(Collectors.toCollection(HashSet::new));
-        orphans.values().removeIf(attempt -> isOver(attempt, exchange, running));
-        Predicate<String> isUnsaved =
-                request != null && request.awaitsStore() && changes != null ? changes.unsaved() : name -> false;
+        long[] revoked = settle(exchange, now);
+        if (request == null) {
+            return new Answer(revoked);
+        }
+        Answer answer = handOut(exchange, request, revoked, now);
+        home.watcher = watcher;
+        home.announced = answer.nextTurnAt();
+        home.awaitsSave = answer.awaitsSave();
+        return answer;
+    }
 
-        int[] ready = new int[workers.size()];
-        int count = 0;
-        long next = Roster.NEVER;
-        long waitingSince = Roster.NEVER;
+    /** Begins the attempts of the workers that have been due for longest. */
+    private Answer handOut(Exchange exchange, Request request, long[] revoked, long now) {
+        DeadlineIndex deadlines = workers.deadlines;
+        Predicate<String> isUnsaved = request.awaitsStore() && changes != null && deadlines.earliest() <= now
+                ? changes.unsaved()
+                : name -> false;
+        List<WorkerSnapshot> due = new ArrayList<>();
+        long next = NEVER;
+        long waitingSince = NEVER;
         int suspects = 0;
-        for (int slot = 0; slot < ready.length; slot++) {
-            long begin = workers.nextTurnAt[slot];
-            if (begin <= now) {
-                begin = settle(slot, exchange, running, now);
+        int unsaved = 0;
+        while (deadlines.earliest() <= now && unsaved < MAX_UNSAVED_SKIPPED) {
+            int slot = deadlines.first();
+            String name = workers.name[slot];
+            WorkerEntry entry = workers.entry(slot);
+            boolean awaitsSave = isUnsaved.test(name);
+            boolean isBlocked = awaitsSave
+                    || orphans.containsKey(name)
+                    || (entry.isSuspect() && (++suspects > 1 || !request.takesSuspect()));
+            if (!isBlocked && due.size() < request.limit()) {
+                long token = exchange.firstToken() + due.size();
+                workers.set(
+                        slot,
+                        entry.running(new Attempt(
+                                token, exchange.process(), workers.nextTurnAt[slot], now, traces.get(name))));
+                due.add(workers.saved(slot));
+                continue;
             }
-            if (begin > now) {
-                next = Math.min(next, begin);
-            } else if (request == null
-                    || isUnsaved.test(workers.name[slot])
-                    || (!orphans.isEmpty() && orphans.containsKey(workers.name[slot]))
-                    || (workers.entries[slot].isSuspect() && (++suspects > 1 || !request.takesSuspect()))) {
-                next = Math.min(next, now + RECHECK_MILLIS);
-                waitingSince = Math.min(waitingSince, workers.entries[slot].dueSince(begin));
-            } else {
-                ready[count++] = slot;
+            waitingSince = Math.min(waitingSince, entry.dueSince(deadlines.earliest()));
+            if (!isBlocked) {
+                break;
             }
+            next = now + RECHECK_MILLIS;
+            unsaved += awaitsSave ? 1 : 0;
+            deadlines.skip(slot);
         }
-        int limit = request == null ? 0 : request.limit();
-        if (count > limit) {
-            ready = Arrays.stream(ready, 0, count)
-                    .boxed()
-                    .sorted(Comparator.comparingLong(slot -> workers.nextTurnAt[slot]))
-                    .mapToInt(Integer::intValue)
-                    .toArray();
-            next = workers.nextTurnAt[ready[limit]];
-            for (int place = limit; place < count; place++) {
-                waitingSince = Math.min(waitingSince, workers.entries[ready[place]].dueSince(dueAt(ready[place])));
-            }
-            count = limit;
-        }
-        List<WorkerSnapshot> due = new ArrayList<>(count);
-        for (int place = 0; place < count; place++) {
-            int slot = ready[place];
-            workers.entries[slot] = workers.entries[slot].running(new Attempt(
-                    exchange.firstToken() + place,
-                    exchange.process(),
-                    workers.nextTurnAt[slot],
-                    now,
-                    traces.get(workers.name[slot])));
-            due.add(workers.saved(slot));
-        }
-        return new Answer(due, revoked(running), next, waitingSince, suspects > 0);
+        next = unsaved < MAX_UNSAVED_SKIPPED ? Math.min(next, deadlines.earliest()) : next;
+        deadlines.restoreSkipped();
+        return new Answer(due, revoked, next, waitingSince, suspects > 0, unsaved > 0, true);
     }
 
     /** Attempts of lost processes stay, as {@link #settle} counts them. */
-    private void endForeignAttempts(UUID home, Set<UUID> processes) {
-        orphans.values().removeIf(attempt -> !attempt.process().equals(home));
-        for (int slot = 0; slot < workers.size(); slot++) {
-            Attempt attempt = workers.entries[slot].attempt();
-            if (attempt != null && !attempt.process().equals(home) && processes.contains(attempt.process())) {
-                change(slot, workers.entries[slot].running(null), attempt.dueAt(), false);
+    private void endForeignAttempts(UUID own, Set<UUID> processes) {
+        orphans.values().removeIf(attempt -> !attempt.process().equals(own));
+        for (int slot : workers.running()) {
+            WorkerEntry entry = workers.entry(slot);
+            Attempt attempt = Objects.requireNonNull(entry.attempt());
+            if (!attempt.process().equals(own) && processes.contains(attempt.process())) {
+                change(slot, entry.running(null), attempt.dueAt(), false);
             }
         }
     }
 
-    /** Those of the running attempts that belong to no worker. */
-    private long[] revoked(Set<Long> running) {
-        if (!running.isEmpty()) {
-            // A turn can be due later by the clock of this member than by that of a former home
-            IntStream.range(0, workers.size())
-                    .mapToObj(slot -> workers.entries[slot].attempt())
-                    .filter(Objects::nonNull)
-                    .forEach(attempt -> running.remove(attempt.token()));
+    /** Ends the attempts that no longer run. Returns those of the running ones that belong to no worker. */
+    private long[] settle(Exchange exchange, long now) {
+        Set<Long> running = new HashSet<>();
+        for (long token : exchange.running()) {
+            running.add(token);
+        }
+        orphans.values().removeIf(attempt -> isOver(attempt, exchange, running));
+        for (int slot : workers.running()) {
+            WorkerEntry entry = workers.entry(slot);
+            Attempt attempt = Objects.requireNonNull(entry.attempt());
+            if (!isOver(attempt, exchange, running)) {
+                running.remove(attempt.token());
+            } else if (attempt.process().equals(exchange.process())) {
+                change(slot, entry.running(null), attempt.dueAt(), false); // an answer was lost, or the process stops
+            } else {
+                lose(slot, entry, attempt, now);
+            }
         }
         return running.stream().mapToLong(Long::longValue).toArray();
-    }
-
-    /**
-     * Ends the attempt of a worker whose turn is due if it no longer runs. Returns when the next one may begin; {@link Roster#NEVER} if that
-     * depends on something else than time.
-     */
-    private long settle(int slot, Exchange exchange, Set<Long> running, long now) {
-        WorkerEntry entry = workers.entries[slot];
-        Attempt attempt = entry.attempt();
-        if (attempt != null && !isOver(attempt, exchange, running)) {
-            running.remove(attempt.token());
-        } else if (attempt != null && attempt.process().equals(exchange.process())) {
-            change(slot, entry.running(null), attempt.dueAt(), false); // an answer was lost, or the process stops
-        } else if (attempt != null) {
-            lose(slot, entry, attempt, now);
-        }
-        return dueAt(slot);
     }
 
     private void lose(int slot, WorkerEntry entry, Attempt attempt, long now) {
@@ -789,7 +846,7 @@ public final class WorkerRoster extends Roster {
     /** Commits the result of an attempt, unless it is not the present one of the worker. */
     private void end(Result result, long now, boolean isToBeSaved) {
         int slot = workers.find(result.name());
-        WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entries[slot];
+        WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);
         Attempt attempt = entry == null ? null : entry.attempt();
         if (entry == null || attempt == null || attempt.token() != result.token()) {
             return;

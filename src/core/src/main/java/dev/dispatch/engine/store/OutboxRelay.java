@@ -59,9 +59,6 @@ public final class OutboxRelay {
 
         /** The command that gives a worker the state of a row. */
         WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row);
-
-        /** Called when a turn of a roster may have become due. */
-        void wake(int key);
     }
 
     private record Name(RosterId roster, String worker) {}
@@ -160,9 +157,6 @@ public final class OutboxRelay {
                     rows.remove(new Name(id, change.row().name()));
                     waiting.add(change.row().name());
                 }
-            }
-            if (refused != null && refused.length < some.size()) {
-                kind(id).wake(id.key());
             }
         });
         rows.values().removeIf(Queue::isEmpty);

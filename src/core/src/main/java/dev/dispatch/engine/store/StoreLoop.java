@@ -57,6 +57,7 @@ public final class StoreLoop {
     private volatile boolean isStopping;
     private volatile @Nullable OutboxRelay outbox;
     private volatile boolean isWoken;
+    private volatile boolean isHurried;
 
     /** The rosters that this instance owned at this {@code nanoTime} are loaded. */
     private volatile long loadedAsOf;
@@ -99,13 +100,20 @@ public final class StoreLoop {
     /**
      * Has the loop load and save the rosters of these kinds.
      *
-     * @param isAwaited whether turns or callers wait for the store
+     * @param isAwaited whether callers wait for the store
      */
     public void serve(Map<String, Rosters> kinds, boolean isAwaited) {
         pauseMillis = isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
-        rosters.holdsRejected = isAwaited && !table.replaysTurns();
+        if (isAwaited && !table.replaysTurns()) {
+            holdRejected();
+        }
         rosters.kinds = kinds;
         LockSupport.unpark(thread);
+    }
+
+    /** From now on, a roster with a rejected row does not count as saved. */
+    public void holdRejected() {
+        rosters.holdsRejected = true;
     }
 
     /** Has the loop apply the rows of the outbox. */
@@ -116,6 +124,12 @@ public final class StoreLoop {
     /** Has the loop look for rows of the outbox now. Any thread may call it. */
     public void wake() {
         isWoken = true;
+        hurry();
+    }
+
+    /** Has the loop save now. Any thread may call it. */
+    public void hurry() {
+        isHurried = true;
         LockSupport.unpark(status.failure() == null ? thread : null); // else after the backoff
     }
 
@@ -176,7 +190,8 @@ public final class StoreLoop {
         while (pause != DONE && !Thread.currentThread().isInterrupted()) {
             // A wait within the last step may have used up the permit of a wake-up call
             LockSupport.parkNanos(
-                    isWoken && backoffMillis == 0 && !isStopping ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
+                    isHurried && backoffMillis == 0 && !isStopping ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
+            isHurried = false;
             pause = Thread.currentThread().isInterrupted() ? DONE : step(isStopping);
         }
     }

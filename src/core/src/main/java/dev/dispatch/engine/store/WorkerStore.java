@@ -116,12 +116,18 @@ public final class WorkerStore {
     /**
      * Begins to load and save the workers of these kinds.
      *
-     * @param isAwaited whether turns or callers wait for the store
+     * @param isAwaited whether callers wait for the store
      */
     public void start(Map<String, Rosters> kinds, boolean isAwaited) {
         table.expect(kinds.keySet());
         loop.serve(kinds, isAwaited);
         loop.start();
+    }
+
+    /** Notes that turns wait for the store. Returns what ends the pause between two saves; any thread may call that. */
+    public Runnable awaitedByTurns() {
+        loop.holdRejected();
+        return loop::hurry;
     }
 
     /** Null unless the store is the database of the application. */

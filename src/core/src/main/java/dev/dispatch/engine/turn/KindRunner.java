@@ -1,7 +1,6 @@
 package dev.dispatch.engine.turn;
 
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.cluster.FreezeDetector;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.pool.PoolGate;
@@ -32,7 +31,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -117,6 +115,7 @@ public final class KindRunner<S> {
     public void start(
             HazelcastInstance member,
             RosterClient client,
+            ClusterWatch cluster,
             HeapBudget heap,
             Optional<WorkerStore> store,
             List<PoolGate> gates,
@@ -128,9 +127,6 @@ public final class KindRunner<S> {
                             .formatted(kind.name()));
         }
         SpellingCheck.run(kind, client.rosters(), client.instances().processes().size() > 1, store);
-        BooleanSupplier isSuspended = new FreezeDetector(
-                        client.properties().cluster().failureDetection())
-                .watch(member, client.rosters()::askOthers);
         KindMetrics metrics = new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters()));
         Executor threads = threads(kind);
         ErrorHandler handler = failures.of("workers-" + kind.name());
@@ -138,16 +134,19 @@ public final class KindRunner<S> {
         RateLimit<RunningTurn<?>> rate = Double.isInfinite(perSecond)
                 ? null
                 : new RateLimit<>(kind.name(), perSecond, member.getMap(RATES), clusterClock, threads, handler);
-        TurnLoop<S> loop = new TurnLoop<>(kind, client, isSuspended, clock, threads, gates, rate, metrics, handler);
+        Runnable saveNow = kind.settings().awaitStore() ? store.orElseThrow().awaitedByTurns() : () -> {};
+        TurnLoop<S> loop =
+                new TurnLoop<>(kind, client, cluster, saveNow, clock, threads, gates, rate, metrics, handler);
+        cluster.subscribe(loop::noticeChange);
         started = new Started(
                 client,
                 new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS),
                 loop,
                 metrics,
-                new RelayedKind<>(workers, client, isSuspended, loop::wake));
+                new RelayedKind<>(workers, client, cluster::isSuspended));
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.use(new OutboxWriter(outbox, client.rosters())));
-        rosters.open(client, heap, isSuspended);
+        rosters.open(client, heap, cluster::isSuspended);
         loop.start();
     }
 

@@ -56,12 +56,15 @@ public class KindWorkers<S> implements Workers<S> {
     private static final Duration UPDATE_PATIENCE = Duration.ofSeconds(5);
 
     private static final long MAX_UPDATE_PAUSE_MILLIS = 200;
+    private static final int PROMPT_RETRIES = 8;
+    private static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final WorkerKind<S> kind;
     private final RosterAccess rosters;
     private final InstantSource clock;
+    private final CallQueues updates = new CallQueues();
     final KindOnCommit<S> onCommit;
 
     @SuppressWarnings("this-escape") // only kept
@@ -338,7 +341,7 @@ public class KindWorkers<S> implements Workers<S> {
     private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_UPDATE_PAUSE_MILLIS)) {
-            WorkerRoster.Update result = change.apply(snapshot(name));
+            WorkerRoster.Update result = updates.inOrder(name, () -> attempt(name, change));
             if (result == WorkerRoster.Update.MADE) {
                 return;
             }
@@ -352,6 +355,22 @@ public class KindWorkers<S> implements Workers<S> {
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
         }
+    }
+
+    /** A conflict needs no backoff: another change has succeeded. */
+    private WorkerRoster.Update attempt(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
+        WorkerSnapshot worker = snapshot(name);
+        if (worker != null && WorkerEntry.of(worker).heldUntil() > clock.millis()) {
+            // A caller at another instance has lost a conflict, and would always lose against those at the roster's
+            // owner
+            LockSupport.parkNanos(YIELD_NANOS);
+            worker = snapshot(name);
+        }
+        WorkerRoster.Update result = change.apply(worker);
+        for (int retries = 0; result == WorkerRoster.Update.OUTDATED && retries < PROMPT_RETRIES; retries++) {
+            result = change.apply(snapshot(name));
+        }
+        return result;
     }
 
     @Override

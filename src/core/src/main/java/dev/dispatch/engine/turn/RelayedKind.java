@@ -7,10 +7,9 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.OutboxRelay;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntConsumer;
 
 /** A kind as the relay of the outbox sees it. */
-record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSupplier isSuspended, IntConsumer loop)
+record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSupplier isSuspended)
         implements OutboxRelay.Kind {
 
     @Override
@@ -31,10 +30,5 @@ record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSuppli
     @Override
     public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row) {
         return workers.replacement(worker, row);
-    }
-
-    @Override
-    public void wake(int key) {
-        loop.accept(key);
     }
 }

@@ -8,16 +8,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a {@link TurnLoop} knows of a roster, and what it still has to tell it. One exchange is under way at a time. */
 final class RosterLink {
-    /** A result waits for others of its roster for a tenth of the time of its turn, within these limits. */
-    private static final long MIN_COLLECT_MILLIS = 20;
+    /** A result waits so long for the others of its roster. */
+    private static final long COLLECT_MILLIS = 20;
 
-    private static final long MAX_COLLECT_MILLIS = 100;
+    /** The least number of turns that an exchange asks for. */
+    private static final int FEW_TURNS = 8;
 
     /** After this time, the answer to an exchange is taken for lost, such as in a full heap. */
     private static final long ANSWER_MILLIS = 30_000;
@@ -39,6 +41,14 @@ final class RosterLink {
     private boolean isOwn = true;
     private long lastToken;
 
+    /** The earliest deadline that the roster has announced since it answered the exchange that is under way. */
+    private long announced = Roster.NEVER;
+
+    /** How many turns the last exchange brought that brought any. */
+    private int lastTurns;
+
+    private boolean hasBacklog;
+
     /** Null while none is under way. */
     private WorkerRoster.@Nullable Exchange exchange;
 
@@ -55,28 +65,30 @@ final class RosterLink {
         this.key = key;
     }
 
-    boolean isDue(long now) {
-        return exchange == null && hasDueTurns(now);
+    /** Whether turns can be asked for that were due by this time. */
+    boolean isDue(long time) {
+        return exchange == null && hasDueTurns(time);
     }
 
-    boolean hasDueTurns(long now) {
-        return isOwn && nextTurnAt <= now;
+    boolean hasDueTurns(long time) {
+        return isOwn && nextTurnAt <= time;
     }
 
     /** Whether an exchange is needed even if this instance can take no turn. */
-    boolean mustTell(long now) {
-        return exchange == null
-                && (isUnsettled || (!results.isEmpty() && (running.isEmpty() || untilDelivery(now) <= 0)));
+    boolean mustTell(long time) {
+        return exchange == null && (isUnsettled || deliverAt <= time);
     }
 
-    private long untilDelivery(long now) {
-        return deliverAt - now > MAX_COLLECT_MILLIS ? 0 : deliverAt - now; // the clock may have stepped back
+    /** When the next exchange is due after this time; {@link Roster#NEVER} if an answer or a free thread must come first. */
+    long nextAfter(long time) {
+        return exchange != null
+                ? Roster.NEVER
+                : Math.min(deliverAt, isOwn && nextTurnAt > time ? nextTurnAt : Roster.NEVER);
     }
 
-    /** The time until the next exchange, unless an answer or a free thread must come first. */
-    long untilNext(long now) {
-        long untilDue = nextTurnAt > now ? nextTurnAt - now : Roster.NEVER;
-        return exchange != null ? Roster.NEVER : results.isEmpty() ? untilDue : Math.min(untilDue, untilDelivery(now));
+    /** How many turns to ask for. What an exchange may bring is reserved until its answer, so other rosters would wait for more. */
+    int wanted() {
+        return !exists ? 0 : hasBacklog ? Integer.MAX_VALUE : FEW_TURNS + 2 * lastTurns;
     }
 
     /** How long the oldest due turn has been unable to begin, for any reason. Expected once a second. */
@@ -117,10 +129,12 @@ final class RosterLink {
                 || running().anyMatch(RunningTurn::isSuspect);
     }
 
-    /** Notes whether the roster lives here, and returns whether it can be forgotten. */
-    boolean setOwn(boolean own) {
+    void setOwn(boolean own) {
         isUnsettled |= isOwn != own;
         isOwn = own;
+    }
+
+    boolean canBeForgotten() {
         return !isOwn && isSettled();
     }
 
@@ -141,7 +155,7 @@ final class RosterLink {
             isUnsettled = true;
             return;
         }
-        long wait = Math.max(MIN_COLLECT_MILLIS, Math.min(MAX_COLLECT_MILLIS, result.tookMillis() / 10));
+        long wait = running.isEmpty() ? 0 : COLLECT_MILLIS;
         deliverAt = Math.min(
                 deliverAt, Math.min(now + wait, Math.max(now, result.next().at())));
         results.add(result);
@@ -150,6 +164,7 @@ final class RosterLink {
     /** Gives up turns and an exchange that will never end. The roster hands out those turns again. */
     void dropLost(long now) {
         isUnsettled |= running.values().removeIf(RunningTurn::isAbandoned);
+        deliverAt = results.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back
         if (exchange != null && now - exchange.here().since().toEpochMilli() > ANSWER_MILLIS) {
             repeat();
         }
@@ -168,13 +183,16 @@ final class RosterLink {
         deliverAt = Roster.NEVER;
         isUnsettled = false;
         lastToken = firstToken;
+        announced = Roster.NEVER;
         return exchange;
     }
 
-    /** Asks for an exchange, after one that is under way. */
-    void wake() {
-        exists = true;
-        isUnsettled = true;
+    /** Notes a deadline that the roster has announced after the exchange with a first token. A later exchange brings it anyway. */
+    void announce(long token, long dueAt) {
+        if (token == lastToken) {
+            announced = Math.min(announced, dueAt);
+            nextTurnAt = Math.min(nextTurnAt, dueAt);
+        }
     }
 
     boolean awaits(WorkerRoster.Exchange sent) {
@@ -192,11 +210,14 @@ final class RosterLink {
 
     /** {@code turns} are those of the answer that this instance takes; the next exchange returns the others. */
     void accept(WorkerRoster.Answer answer, List<? extends RunningTurn<?>> turns) {
+        hasBacklog = answer.nextTurnAt()
+                <= Objects.requireNonNull(exchange).here().since().toEpochMilli();
+        lastTurns = turns.isEmpty() ? lastTurns : turns.size();
         exchange = null;
-        nextTurnAt = answer.nextTurnAt();
+        nextTurnAt = Math.min(answer.nextTurnAt(), announced);
         waitingSince = answer.waitingSince();
         unansweredSince = Roster.NEVER;
-        exists |= nextTurnAt != Roster.NEVER;
+        exists |= answer.isAtHome();
         hasSuspect = answer.hasSuspect();
         isUnsettled |= turns.size() < answer.due().size();
         for (long token : answer.revoked()) {

@@ -4,8 +4,8 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerRoster;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -15,36 +15,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
 /**
  * Runs the turns of one kind that are due at this instance. It exchanges results for due turns with the rosters that live here. An exchange waits
- * for the backups, so a turn begins only when no crash can undo the one before. It costs the same whatever it carries, so few and full ones
- * are cheapest.
+ * for the backups, so a turn begins only when no crash can undo the one before. It costs the same whatever it carries, so a busy
+ * kind keeps a {@link Pace}. At rest, the loop sleeps until a deadline, or until a roster or the {@link ClusterWatch} wakes it.
  *
  * <p>One thread decides. The answers of rosters reach it through a queue, and other threads take the turns.
  */
 final class TurnLoop<S> {
-    /** How soon a turn begins that somebody at another instance has made due. */
-    private static final long SWEEP_MILLIS = 100;
-
-    /** Sweeps of many kinds can overload the partition threads. Each waits for a multiple of the time of the last one, up to a limit. */
-    private static final int SWEEP_BACKOFF = 10;
-
-    private static final long MAX_SWEEP_MILLIS = 2_000;
-
     private static final long STEP_MILLIS = 2;
     private static final long RETRY_MILLIS = 20;
     private static final long CHECK_MILLIS = 1_000;
@@ -53,10 +42,13 @@ final class TurnLoop<S> {
     /** Answers are only noted, so they need no thread of their own. */
     private static final Executor HERE = Runnable::run;
 
+    private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(roster -> roster.nextTurnAt);
+
     private final WorkerKind<S> kind;
     private final RosterClient client;
     private final Instances instances;
-    private final BooleanSupplier isSuspended;
+    private final ClusterWatch cluster;
+    private final Runnable saveNow;
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler failures;
@@ -64,20 +56,20 @@ final class TurnLoop<S> {
     private final @Nullable RateLimit<RunningTurn<?>> rate;
     private final TurnThreads threads;
     private final Thread thread;
+    private final Sweeps sweeps;
+    private final Pace pace = new Pace();
     private final Map<Integer, RosterLink> rosters = new HashMap<>();
     private final Queue<Runnable> messages = new ConcurrentLinkedQueue<>();
+    private Runnable wake;
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
     private Mandate mandate = Mandate.PENDING;
     private boolean wasSuspended;
     private boolean takesTurns;
     private boolean isEnding;
-    private int largestRoster;
+
     private long nextToken;
-    private long sweptAt;
-    private Set<Integer> sweptRosters = Set.of();
-    private long askedAt;
-    private long askAfterMillis;
+    private long activeAt;
     private boolean wasCutShort;
     private long checkedAt;
     private long failedAt;
@@ -85,6 +77,7 @@ final class TurnLoop<S> {
     /** Whether a free thread need not wake the loop: the next step comes soon, and no turn waits for a thread. */
     private volatile boolean isBusy;
 
+    private volatile boolean hasClusterChanged = true;
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
     private volatile boolean isStopped;
@@ -92,14 +85,15 @@ final class TurnLoop<S> {
     /**
      * Starts nothing yet.
      *
-     * @param isSuspended whether the others may have removed this instance, after a freeze
+     * @param saveNow has the store save without its pause
      * @param gates of the application's connection pools
      * @param rate null if the kind has none
      */
     TurnLoop(
             WorkerKind<S> kind,
             RosterClient client,
-            BooleanSupplier isSuspended,
+            ClusterWatch cluster,
+            Runnable saveNow,
             InstantSource clock,
             Executor executor,
             List<PoolGate> gates,
@@ -109,16 +103,27 @@ final class TurnLoop<S> {
         this.kind = kind;
         this.client = client;
         this.instances = client.instances();
-        this.isSuspended = isSuspended;
+        this.cluster = cluster;
+        this.saveNow = saveNow;
         this.clock = clock;
         this.metrics = metrics;
         this.failures = failures;
         this.nextToken = instances.process().getMostSignificantBits() >>> 2; // far from those of other processes
         this.thread = new Thread(this::run, "workers-" + kind.name());
+        this.wake = () -> LockSupport.unpark(thread);
         this.pools = new PoolLimit(gates, kind.settings().limit(), clock);
         this.rate = rate;
-        this.threads = new TurnThreads(
-                kind.settings().limit(), executor, pools, () -> LockSupport.unpark(isBusy ? null : thread));
+        this.sweeps = new Sweeps(client.rosters(), clock, this::tell, failures);
+        this.threads = new TurnThreads(kind.settings().limit(), executor, pools, () -> {
+            if (!isBusy) {
+                wake.run();
+            }
+        });
+    }
+
+    /** Has a simulator take the place of the thread. It calls {@link #step} soon after each call of {@code stepSoon}. */
+    void simulate(Runnable stepSoon) {
+        wake = stepSoon;
     }
 
     /** Looks after the rosters that live here, but takes no turns yet. */
@@ -126,9 +131,10 @@ final class TurnLoop<S> {
         thread.start();
     }
 
-    /** Has the loop ask a roster for due turns now. */
-    void wake(int key) {
-        tell(() -> Optional.ofNullable(rosters.get(key)).ifPresent(RosterLink::wake));
+    /** Has the loop look at the cluster and its rosters. */
+    void noticeChange() {
+        hasClusterChanged = true;
+        wake.run();
     }
 
     void takeTurns() {
@@ -171,7 +177,7 @@ final class TurnLoop<S> {
 
     private void tell(Runnable message) {
         messages.add(message);
-        LockSupport.unpark(thread);
+        wake.run();
     }
 
     private void run() {
@@ -190,6 +196,7 @@ final class TurnLoop<S> {
     long step() {
         if (wasCutShort) {
             // An error may have dropped an exchange or turns on their way
+            hasClusterChanged = true;
             rosters.values().forEach(RosterLink::repeat);
             cancelWaiting();
         }
@@ -207,13 +214,15 @@ final class TurnLoop<S> {
         long now = clock.millis();
         for (RunningTurn<?> turn = threads.takeEnded(now); turn != null; turn = threads.takeEnded(now)) {
             turn.abandon(); // counts only if the next line fails
-            Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isEnding, now);
+            Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isEnding, isEnding ? now : pace.soonest(now));
             metrics.count(turn, now);
+            pace.ended(turn.result().next().at(), now);
+            activeAt = now;
         }
         if (rate != null) {
             threads.add(rate.release());
         }
-        long pause = pools.adjust(now) ? PoolLimit.ADJUST_MILLIS : SWEEP_MILLIS;
+        long pause = pools.adjust(now) ? PoolLimit.ADJUST_MILLIS : Long.MAX_VALUE;
         pause = threads.grow(now) ? STEP_MILLIS : pause;
         noticeSuspension();
         noticeMandate();
@@ -223,27 +232,59 @@ final class TurnLoop<S> {
                     isEnding && mandate.isDenied() && running().findAny().isEmpty();
             return Math.min(pause, RETRY_MILLIS);
         }
-        if (noticeProcesses() || Math.abs(now - sweptAt) >= SWEEP_MILLIS) {
+        if (noticeProcesses() || hasClusterChanged) {
+            hasClusterChanged = false;
+            sweeps.hurry();
             sweep(now);
-            check(now);
+        } else if (sweeps.untilNext(now) <= 0) {
+            sweep(now);
         }
+        check(now);
+        rosters.values().removeIf(RosterLink::canBeForgotten);
+        pause = Math.min(pause, exchangeAll(now));
+        isIdle = rosters.isEmpty();
+        haveTurnsEnded = isEnding && rosters.values().stream().allMatch(RosterLink::isSettled);
+        if (Math.abs(now - activeAt) < 2 * CHECK_MILLIS) { // a last check sees that nothing runs
+            pause = Math.min(pause, CHECK_MILLIS - Math.abs(now - checkedAt));
+        }
+        return Math.max(1, Math.min(pause, sweeps.untilNext(now)));
+    }
+
+    /** Begins the exchanges that are due, and returns how long no other one will be. */
+    private long exchangeAll(long now) {
         // The oldest deadlines first, if there are more than threads
         List<RosterLink> ordered = new ArrayList<>(rosters.values());
-        ordered.sort(Comparator.comparingLong(roster -> roster.nextTurnAt));
+        ordered.sort(BY_DEADLINE);
+        long served = isEnding ? now : pace.serve(nextAfter(pace.served()), now);
+        int capacity = capacity();
+        boolean hasBacklog = false;
+        boolean hasTurns = false;
         for (RosterLink roster : ordered) {
-            if (roster.mustTell(now) || (roster.isDue(now) && capacity() > queueLength() / PARALLEL_EXCHANGES)) {
-                exchange(roster, now);
+            if (roster.mustTell(served) || (roster.isDue(served) && capacity > queueLength() / PARALLEL_EXCHANGES)) {
+                exchange(roster, capacity, now);
+                capacity -= roster.requested();
             }
-            pause = Math.min(pause, roster.untilNext(now));
+            hasBacklog |= roster.isDue(served);
+            hasTurns |= roster.turns() > 0;
+            activeAt = !roster.isSettled() || roster.hasDueTurns(now) ? now : activeAt;
         }
+        long next = nextAfter(served);
+        long round = isEnding ? now : pace.nextRoundAt();
+        long pause = hasTurns && round > now ? round - now : next == Roster.NEVER ? next : Math.max(next, round) - now;
         if (rate != null) {
-            boolean isDue = ordered.stream().anyMatch(roster -> roster.hasDueTurns(now));
+            boolean isDue = ordered.stream().anyMatch(roster -> roster.hasDueTurns(served));
             pause = Math.min(pause, rate.reserve(isDue, room() > 0));
         }
-        isBusy = pause <= RETRY_MILLIS && ordered.stream().noneMatch(roster -> roster.isDue(now));
-        isIdle = rosters.isEmpty();
-        haveTurnsEnded = isEnding && ordered.stream().allMatch(RosterLink::isSettled);
-        return Math.max(1, Math.min(pause, sweptAt + SWEEP_MILLIS - now));
+        isBusy = !hasBacklog && (pause <= RETRY_MILLIS || (hasTurns && round > now));
+        return pause;
+    }
+
+    private long nextAfter(long served) {
+        long next = Roster.NEVER;
+        for (RosterLink roster : rosters.values()) {
+            next = Math.min(next, roster.nextAfter(served));
+        }
+        return next;
     }
 
     /**
@@ -251,7 +292,7 @@ final class TurnLoop<S> {
      * outnumbered: else a caller's change here would win the merge against all that the others did meanwhile.
      */
     private void noticeSuspension() {
-        boolean suspends = isSuspended.getAsBoolean();
+        boolean suspends = cluster.isSuspended();
         if (suspends && !wasSuspended) {
             running().forEach(turn -> turn.interrupt("Interrupted, as its instance was frozen"));
         }
@@ -305,7 +346,10 @@ final class TurnLoop<S> {
 
     /** The same without regard to the rate: one for each thread, and as many as begin soon after them. */
     private int room() {
-        int present = rosters.values().stream().mapToInt(RosterLink::turns).sum();
+        int present = 0;
+        for (RosterLink roster : rosters.values()) {
+            present += roster.turns();
+        }
         return !takesTurns || isEnding || wasSuspended ? 0 : Math.max(0, pools.limit() + queueLength() - present);
     }
 
@@ -352,44 +396,19 @@ final class TurnLoop<S> {
                 : null;
     }
 
-    /** Finds rosters that have moved here or away, and turns that somebody has made due. */
+    /** Finds rosters that have moved here or away, or were replaced. */
     private void sweep(long now) {
-        sweptAt = now;
         Set<Integer> own = client.rosters().own();
         own.forEach(key -> rosters.computeIfAbsent(key, RosterLink::new));
-        rosters.values().removeIf(roster -> roster.setOwn(own.contains(roster.key)));
-        if (own.equals(sweptRosters) && Math.abs(now - askedAt) < askAfterMillis) {
-            return;
-        }
-        sweptRosters = own;
-        askedAt = now;
-        askAfterMillis = MAX_SWEEP_MILLIS; // until the answer
+        rosters.values().forEach(roster -> roster.setOwn(own.contains(roster.key)));
         long token = nextToken;
-        client.rosters()
-                .sweep(own)
-                .whenCompleteAsync(
-                        (reports, failure) -> {
-                            if (failure != null) {
-                                failures.handleError(failure);
-                            } else {
-                                long tookMillis = clock.millis() - now;
-                                messages.add(() -> swept(reports, token, tookMillis));
-                            }
-                        },
-                        HERE);
+        sweeps.sweep(
+                own, now, reports -> rosters.values().forEach(roster -> roster.swept(reports.get(roster.key), token)));
     }
 
-    private void swept(Map<Integer, SweepReport> reports, long token, long tookMillis) {
-        askAfterMillis = Math.min(MAX_SWEEP_MILLIS, SWEEP_BACKOFF * tookMillis);
-        largestRoster =
-                reports.values().stream().mapToInt(SweepReport::workers).max().orElse(largestRoster);
-        rosters.values().forEach(roster -> roster.swept(reports.get(roster.key), token));
-    }
-
-    private void exchange(RosterLink roster, long now) {
-        // What one exchange may bring is reserved until its answer, so other rosters would wait for a greater limit
-        int share = Math.max(queueLength(), pools.limit()) / PARALLEL_EXCHANGES;
-        int limit = roster.exists ? Math.min(capacity(), Math.min(share, largestRoster) + 1) : 0;
+    private void exchange(RosterLink roster, int capacity, long now) {
+        int share = Math.max(queueLength(), pools.limit()) / PARALLEL_EXCHANGES + 1;
+        int limit = Math.min(capacity, Math.min(share, roster.wanted()));
         boolean takesSuspect = roster.hasSuspect && rosters.values().stream().noneMatch(RosterLink::runsSuspect);
         WorkerRoster.Exchange exchange = roster.begin(
                 new Placement(instances.self().id(), instances.self().city(), Instant.ofEpochMilli(now)),
@@ -403,31 +422,62 @@ final class TurnLoop<S> {
                 nextToken,
                 mandate.term());
         nextToken += limit + 1;
-        CompletionStage<WorkerRoster.Answer> answering = client.rosters().exchange(roster.key, exchange);
-        answering.whenCompleteAsync(
-                (answer, failure) -> tell(() -> {
-                    if (!roster.awaits(exchange)) {
-                        return; // it was repeated
-                    }
-                    if (!instances.mandate().holdsIn(exchange.term())) {
-                        roster.repeat(); // its backup may have been lost, and go on without these turns
-                    } else if (failure == null) {
-                        List<RunningTurn<S>> turns = answer.due().stream()
-                                .filter(worker -> !isEnding)
-                                .map(worker -> new RunningTurn<>(kind, roster.key, worker, clock))
-                                .toList();
-                        roster.accept(answer, turns);
-                        if (rate == null) {
-                            threads.add(turns);
-                        } else {
-                            rate.hold(turns);
-                        }
-                    } else {
-                        roster.repeat();
-                        failedAt = clock.millis();
-                        failures.handleError(failure);
-                    }
-                }),
-                HERE);
+        client.rosters()
+                .exchange(roster.key, exchange, watcher(roster, exchange))
+                .whenCompleteAsync((answer, failure) -> tell(() -> answered(roster, exchange, answer, failure)), HERE);
+    }
+
+    private WorkerRoster.Watcher watcher(RosterLink roster, WorkerRoster.Exchange exchange) {
+        long token = exchange.firstToken(); // the roster must not keep the results
+        return new WorkerRoster.Watcher() {
+            @Override
+            public void dueAt(long time) {
+
+                tell(() -> roster.announce(token, Math.max(time, pace.soonest(clock.millis()))));
+            }
+
+            @Override
+            public void replaced() {
+                noticeChange();
+            }
+        };
+    }
+
+    private void answered(
+            RosterLink roster,
+            WorkerRoster.Exchange exchange,
+            WorkerRoster.Answer answer,
+            @Nullable Throwable failure) {
+        if (!roster.awaits(exchange)) {
+            return; // it was repeated
+        }
+        if (!instances.mandate().holdsIn(exchange.term())) {
+            roster.repeat(); // its backup may have been lost, and go on without these turns
+        } else if (failure != null) {
+            roster.repeat();
+            failedAt = clock.millis();
+            failures.handleError(failure);
+        } else {
+            accept(roster, answer);
+        }
+    }
+
+    private void accept(RosterLink roster, WorkerRoster.Answer answer) {
+        List<RunningTurn<S>> turns = new ArrayList<>();
+        if (!isEnding) {
+            answer.due().forEach(worker -> turns.add(new RunningTurn<>(kind, roster.key, worker, clock)));
+        }
+        roster.accept(answer, turns);
+        if (rate == null) {
+            threads.add(turns);
+        } else {
+            rate.hold(turns);
+        }
+        if (!answer.isAtHome()) {
+            hasClusterChanged = true;
+        }
+        if (answer.awaitsSave()) {
+            saveNow.run();
+        }
     }
 }

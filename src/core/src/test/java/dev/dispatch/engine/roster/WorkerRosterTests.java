@@ -11,12 +11,14 @@ import dev.dispatch.engine.roster.WorkerRoster.Steering;
 import dev.dispatch.engine.roster.WorkerRoster.Update;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +36,18 @@ class WorkerRosterTests {
     private boolean awaitsStore;
     private long now = 1_000;
     private long nextToken = 1;
+    private final List<Object> heard = new ArrayList<>();
+    private final WorkerRoster.Watcher watcher = new WorkerRoster.Watcher() {
+        @Override
+        public void dueAt(long time) {
+            heard.add(time);
+        }
+
+        @Override
+        public void replaced() {
+            heard.add("replaced");
+        }
+    };
 
     private static byte[] state(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -52,14 +66,18 @@ class WorkerRosterTests {
 
     private Answer exchange(UUID process, int limit, List<Result> results, long... running) {
         Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
-        Answer answer = roster.exchange(new Exchange(
-                here,
-                process,
-                limit > 0 ? new WorkerRoster.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore) : null,
-                nextToken,
-                Results.of(results),
-                running,
-                0));
+        Answer answer = roster.exchange(
+                new Exchange(
+                        here,
+                        process,
+                        limit > 0
+                                ? new WorkerRoster.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore)
+                                : null,
+                        nextToken,
+                        Results.of(results),
+                        running,
+                        0),
+                watcher);
         nextToken += limit + 1;
         return answer;
     }
@@ -89,6 +107,69 @@ class WorkerRosterTests {
 
     private void enlistTraced(String name, String trace) {
         roster.enlist(UUID.randomUUID(), Results.of(List.of(Result.ofNew(name, state("new"), due(now), trace))), now);
+    }
+
+    private void enlistDueAt(String name, long at) {
+        roster.enlist(UUID.randomUUID(), Results.of(List.of(Result.ofNew(name, state("new"), due(at)))), now);
+    }
+
+    @Test
+    void homeHearsOfEachDeadlineThatIsEarlierThanItKnows() {
+        enlistDueAt("Ada", 5_000);
+        exchange(GOTHAM, 10, List.of());
+
+        enlistDueAt("Bob", 6_000);
+        enlistDueAt("Cyd", 4_000);
+        enlistDueAt("Dan", 4_000);
+        roster.steer(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), WorkerRoster.Steering.RUN, now);
+
+        assertThat(heard).containsExactly(4_000L, now);
+    }
+
+    @Test
+    void copyOrMergedRosterIsNotServedUntilTheNextExchange() {
+        exchange(GOTHAM, 10, List.of());
+        assertThat(roster.isServedBy(GOTHAM)).isTrue();
+        WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
+        assertThat(copy.isServedBy(GOTHAM)).isFalse();
+
+        roster = Roster.merge(roster, copy);
+
+        assertThat(heard).containsExactly("replaced");
+        assertThat(roster.isServedBy(GOTHAM)).isFalse();
+    }
+
+    @Test
+    void saveWakesTheHomeIfATurnWaitsForIt() {
+        roster = WorkerRoster.stored(1);
+        awaitsStore = true;
+        enlist("Ada");
+        assertThat(exchange(GOTHAM, 10, List.of()).awaitsSave()).isTrue();
+
+        roster.markSaved(GOTHAM, roster.position(), false);
+
+        assertThat(heard).containsExactly(now);
+    }
+
+    @Test
+    void backlogBeginsWithTheOldestDeadlines() {
+        IntStream.of(700, 300, 2_000, 500, 100).forEach(at -> enlistDueAt("At " + at, at));
+
+        Answer answer = exchange(GOTHAM, 2, List.of());
+
+        assertThat(answer.due()).extracting(WorkerSnapshot::name).containsExactly("At 100", "At 300");
+        assertThat(answer.nextTurnAt()).isEqualTo(500);
+    }
+
+    @Test
+    void conflictingUpdatesHoldADueTurnForTwoSecondsAtMost() {
+        enlist("Ada");
+        long enlistedAt = now;
+        for (; now <= enlistedAt + 2_100; now += 100) {
+            roster.update(UUID.randomUUID(), "Ada", enlistedAt, -1, state("late"), false, due(now), now);
+        }
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).hasSize(1);
     }
 
     @Test

@@ -76,6 +76,7 @@ final class SimulatedInstance {
     private final VirtualTime time;
     private final TurnLoop<State> loop;
     private final SimulatedThread stepping;
+    private final SimulatedThread watching;
 
     /** By token, as {@link SimulatedCluster#submit} tells it. */
     private final Map<Long, Long> handedOutAt = new HashMap<>();
@@ -96,16 +97,20 @@ final class SimulatedInstance {
                 Map.of(
                         "own", none -> own(),
                         "sweep", none -> sweep(),
-                        "exchange", call -> exchange((Integer) call[0], (WorkerRoster.Exchange) call[1])));
+                        "exchange",
+                                call -> exchange(
+                                        (Integer) call[0], (WorkerRoster.Exchange) call[1], (WorkerRoster.Watcher)
+                                                call[2])));
+        ClusterWatch cluster = new ClusterWatch(client(rosters), clock, this::isSuspended);
+        this.watching =
+                new SimulatedThread(time, this::after, () -> isStopped ? DRAIN_MILLIS : Math.max(50, cluster.step()));
         this.loop = new TurnLoop<>(
                 kind,
                 client(rosters),
-                this::isSuspended,
+                cluster,
+                () -> {},
                 clock,
-                thread -> spawn(world.random.nextInt(3), () -> {
-                    thread.run();
-                    stepping.wake();
-                }),
+                thread -> spawn(world.random.nextInt(3), thread),
                 List.of(),
                 null,
                 new KindMetrics(Meters.NONE, kind, () -> WorkerRoster.Count.NONE),
@@ -114,6 +119,8 @@ final class SimulatedInstance {
                         time.fail(failure);
                     }
                 });
+        loop.simulate(stepping::wake);
+        cluster.subscribe(loop::noticeChange);
     }
 
     /** Expected when it is a member. */
@@ -121,7 +128,7 @@ final class SimulatedInstance {
         quorum = world.hasQuorum ? new SimulatedQuorum(world, this) : null;
         world.store.start(this);
         loop.takeTurns();
-        stepping.wake();
+        watching.wake();
     }
 
     private long step() {
@@ -183,10 +190,7 @@ final class SimulatedInstance {
     /** Its kind, for the relay of the outbox. */
     OutboxRelay.Kind relayed(Rosters rosters) {
         RosterClient client = client(rosters);
-        return new RelayedKind<>(new KindWorkers<>(kind, client, clock), client, this::isSuspended, key -> {
-            loop.wake(key);
-            stepping.wake();
-        });
+        return new RelayedKind<>(new KindWorkers<>(kind, client, clock), client, this::isSuspended);
     }
 
     /** See {@link SimulatedCluster#submit}. */
@@ -223,7 +227,8 @@ final class SimulatedInstance {
         return CompletableFuture.completedFuture(reports);
     }
 
-    private CompletionStage<WorkerRoster.Answer> exchange(int key, WorkerRoster.Exchange exchange) {
+    private CompletionStage<WorkerRoster.Answer> exchange(
+            int key, WorkerRoster.Exchange exchange, WorkerRoster.Watcher watcher) {
         CompletableFuture<WorkerRoster.Answer> answer = new CompletableFuture<>();
         HandOut[] received = new HandOut[1];
         world.cluster.submit(
@@ -231,8 +236,8 @@ final class SimulatedInstance {
                 key,
                 partition -> {
                     WorkerRoster.Exchange sent = world.tamper(exchange, partition);
-                    received[0] =
-                            new HandOut(new ExchangeTurns(partition.home == this ? sent : sent.fromElsewhere(), false));
+                    received[0] = new HandOut(
+                            new ExchangeTurns(partition.home == this ? sent : sent.fromElsewhere(), false), watcher);
                     return received[0];
                 },
                 (revoked, asOf) -> {
@@ -241,11 +246,9 @@ final class SimulatedInstance {
                             .forEach(worker -> handedOutAt.put(
                                     WorkerInvariants.attempt(worker).token(), asOf));
                     answer.complete(given);
-                    stepping.wake();
                 },
                 () -> {
                     answer.completeExceptionally(new TimeoutException());
-                    stepping.wake();
                 });
         return answer;
     }
@@ -308,7 +311,6 @@ final class SimulatedInstance {
     }
 
     private boolean awaitDrained(long millis) {
-        stepping.wake();
         long end = time.now() + millis;
         time.sleepUntil(() -> isAwake() && (loop.haveTurnsEnded() || time.now() >= end || !isAlive));
         return loop.haveTurnsEnded();

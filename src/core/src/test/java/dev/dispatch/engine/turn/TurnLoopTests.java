@@ -11,6 +11,8 @@ import static org.mockito.ArgumentMatchers.contains;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.atLeastOnce;
+import static org.mockito.Mockito.atMost;
+import static org.mockito.Mockito.clearInvocations;
 import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.never;
@@ -24,6 +26,7 @@ import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -35,14 +38,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -83,7 +89,8 @@ class TurnLoopTests {
         TurnLoop<String> loop = new TurnLoop<>(
                 new WorkerKind<>("sites", () -> worker, codec, settings),
                 client,
-                () -> isSuspended,
+                new ClusterWatch(client, () -> now, () -> isSuspended),
+                () -> {},
                 () -> now,
                 threads,
                 gates,
@@ -111,8 +118,9 @@ class TurnLoopTests {
         roster.enlist(UUID.randomUUID(), WorkerRoster.Results.of(due), 0);
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.instances().areEnough()).thenReturn(true);
-        when(client.rosters().exchange(eq(7), any()))
-                .then(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1))));
+        when(client.rosters().exchange(eq(7), any(), any()))
+                .then(call ->
+                        CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))));
         return roster;
     }
 
@@ -131,7 +139,7 @@ class TurnLoopTests {
         loop.step(); // repeats its exchange, as a process has gone
 
         ArgumentCaptor<WorkerRoster.Exchange> sent = ArgumentCaptor.captor();
-        verify(client.rosters(), times(2)).exchange(eq(7), sent.capture());
+        verify(client.rosters(), times(2)).exchange(eq(7), sent.capture(), any());
         return sent.getValue().request();
     }
 
@@ -141,6 +149,62 @@ class TurnLoopTests {
         verify(client.rosters(), times(2)).sweep(any());
     }
 
+    /** Steps only when the loop asks for it, as its thread does. */
+    private int stepsIn(TurnLoop<String> loop, long millis) {
+        AtomicBoolean isWoken = new AtomicBoolean();
+        loop.simulate(() -> isWoken.set(true));
+        int steps = 0;
+        for (Instant end = now.plusMillis(millis); now.isBefore(end); steps++) {
+            long pause = loop.step();
+            now = now.plusMillis(isWoken.getAndSet(false) ? 0 : pause);
+        }
+        return steps;
+    }
+
+    @Test
+    void loopAtRestSleepsUntilARosterWakesIt() {
+        WorkerRoster roster = rosterOf(0);
+        TurnLoop<String> loop =
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(0, Roster.NEVER, true))));
+        stepsIn(loop, 30_000);
+        assertThat(stepsIn(loop, 60_000)).isLessThanOrEqualTo(12);
+        AtomicBoolean isWoken = new AtomicBoolean();
+        loop.simulate(() -> isWoken.set(true));
+
+        WorkerRoster.Result due = WorkerRoster.Result.ofNew("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
+        roster.enlist(UUID.randomUUID(), WorkerRoster.Results.of(List.of(due)), 0);
+        while (isWoken.getAndSet(false)) {
+            loop.step();
+        }
+
+        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void scatteredDeadlinesShareExchangesAndNoTurnIsEarly() {
+        WorkerRoster roster = rosterOf(2_000);
+        SplittableRandom random = new SplittableRandom(47);
+        LongSummaryStatistics lateness = new LongSummaryStatistics();
+        worker = (state, turn) -> {
+            if (turn.dueAt().toEpochMilli() > 0) {
+                lateness.accept(Duration.between(turn.dueAt(), now).toMillis());
+            }
+            turn.next(Duration.ofMillis(random.nextInt(2_000, 6_000)));
+            return state;
+        };
+        TurnLoop<String> loop =
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(1, Roster.NEVER, true))));
+        stepsIn(loop, 5_000);
+        clearInvocations(client.rosters());
+
+        stepsIn(loop, 10_000);
+
+        assertThat(roster.living()).allMatch(each -> each.turns() >= 3);
+        assertThat(lateness.getMin()).isNotNegative();
+        assertThat(lateness.getMax()).isLessThanOrEqualTo(Pace.MAX_SPACING_MILLIS);
+        verify(client.rosters(), atMost(100)).exchange(eq(7), any(), any());
+    }
+
     @Test
     void turnsOfAnExchangeDoNotBeginIfAnInstanceWasLostMeanwhile() {
         WorkerRoster roster = rosterOf(1);
@@ -148,12 +212,12 @@ class TurnLoopTests {
         Mandate next = new Mandate(Mandate.State.GRANTED, 2, 1, "");
         Rosters rosters = client.rosters();
         doAnswer(call -> {
-                    WorkerRoster.Answer answer = roster.exchange(call.getArgument(1));
+                    WorkerRoster.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
                     mandate = answer.due().isEmpty() || mandate.equals(next) ? mandate : Mandate.PENDING;
                     return CompletableFuture.completedStage(answer);
                 })
                 .when(rosters)
-                .exchange(eq(7), any());
+                .exchange(eq(7), any(), any());
         AtomicInteger turns = new AtomicInteger();
         worker = (state, turn) -> "turn " + turns.incrementAndGet();
 
@@ -169,7 +233,7 @@ class TurnLoopTests {
     @Test
     void exchangeWithoutAnAnswerIsRepeated() {
         run(loop(CompletableFuture.completedStage(LOADED)), 35_000);
-        verify(client.rosters(), times(2)).exchange(eq(7), any());
+        verify(client.rosters(), times(2)).exchange(eq(7), any(), any());
     }
 
     @Test
@@ -256,16 +320,16 @@ class TurnLoopTests {
         for (int attempt = 1; attempt <= 14; attempt++) {
             int failed = attempt;
             now = now.plus(Duration.ofHours(1));
-            await().pollInterval(Duration.ofNanos(1))
-                    .until(() ->
-                            loop.step() > 0 && entries(roster).allMatch(entry -> entry.failedAttempts() == failed));
+            long failedAt = now.toEpochMilli();
+            stepsIn(loop, 400);
+            assertThat(entries(roster)).allMatch(entry -> entry.failedAttempts() == failed);
 
             long pause = Math.min(1_000L << (attempt - 1), 3_600_000);
             Map<Long, Long> byTenth = roster.living().stream()
                     .collect(Collectors.groupingBy(
-                            each -> Math.min(9, (each.nextTurnAt() - now.toEpochMilli()) * 10 / pause),
+                            each -> Math.min(9, (each.nextTurnAt() - failedAt) * 10 / pause),
                             Collectors.counting()));
-            assertThat(roster.living()).allMatch(each -> each.nextTurnAt() <= now.toEpochMilli() + pause);
+            assertThat(roster.living()).allMatch(each -> each.nextTurnAt() <= failedAt + pause);
             assertThat(byTenth)
                     .containsOnlyKeys(5L, 6L, 7L, 8L, 9L)
                     .allSatisfy((tenth, count) -> assertThat(count).isBetween(20L, 60L));
@@ -274,7 +338,7 @@ class TurnLoopTests {
 
     @Test
     void loadedRosterIsAskedForTurns() {
-        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), false, 2, false, false));
+        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), false, 8, false, false));
     }
 
     @Test

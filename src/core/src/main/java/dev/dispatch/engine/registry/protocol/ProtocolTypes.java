@@ -34,8 +34,8 @@ public final class ProtocolTypes {
                 exchange,
                 new CompactType<>(
                         "dispatch.hand-out",
-                        new WorkerCommand.HandOut(exchange.specimen()),
-                        in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command"))),
+                        new WorkerCommand.HandOut(exchange.specimen(), null),
+                        in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command")), null),
                         (out, handOut) -> out.writeCompact("command", handOut.command())),
                 recordType("dispatch.in-term", WorkerCommand.InTerm.class),
                 recordType("dispatch.retire", WorkerCommand.Retire.class),

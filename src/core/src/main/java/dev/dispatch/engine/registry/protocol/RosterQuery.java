@@ -70,7 +70,7 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
     record Sweep(UUID center) implements RosterQuery<SweepReport> {
         @Override
         public SweepReport run(Roster roster) {
-            return new SweepReport(roster.size(), roster.nextDueAt(), roster.isAt(center));
+            return new SweepReport(roster.size(), roster.nextDueAt(), roster.isServedBy(center));
         }
     }
 
@@ -78,7 +78,7 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
      * The state of a roster as the loop of turns needs it.
      *
      * @param nextTurnAt see {@link Roster#nextDueAt}
-     * @param atHome whether the instance that asked is the roster's home
+     * @param atHome see {@link Roster#isServedBy}
      */
     record SweepReport(int workers, long nextTurnAt, boolean atHome) {}
 }

@@ -133,11 +133,13 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     final class HandOut implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
 
+        private final transient WorkerRoster.@Nullable Watcher watcher;
         private transient volatile ExchangeTurns command;
         private transient volatile WorkerRoster.@Nullable Answer answer;
 
-        public HandOut(ExchangeTurns command) {
+        public HandOut(ExchangeTurns command, WorkerRoster.@Nullable Watcher watcher) {
             this.command = command;
+            this.watcher = watcher;
         }
 
         public ExchangeTurns command() {
@@ -158,7 +160,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             if (roster == null || roster.isStale() || command.exchange().request() == null) {
                 return command.process(entry);
             }
-            WorkerRoster.Answer given = ((WorkerRoster) roster).exchange(command.exchange());
+            WorkerRoster.Answer given = ((WorkerRoster) roster).exchange(command.exchange(), watcher);
             answer = given;
             return given.revoked();
         }

@@ -1,0 +1,103 @@
+package dev.dispatch.engine.turn;
+
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.FreezeDetector;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.registry.RosterClient;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.springframework.util.ErrorHandler;
+
+/** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
+public final class ClusterWatch {
+    private static final long PAUSE_MILLIS = 100;
+
+    /** One change announces more, as rosters move one after the other. */
+    private static final long ALERT_PAUSE_MILLIS = 10;
+
+    private static final long ALERT_MILLIS = 2_000;
+
+    /** A loop sleeps by {@link System#nanoTime}, so it misses a step of the wall clock. */
+    private static final long CLOCK_STEP_MILLIS = 100;
+
+    private final RosterClient client;
+    private final InstantSource clock;
+    private final BooleanSupplier isSuspended;
+    private final List<Runnable> loops = new CopyOnWriteArrayList<>();
+
+    private List<Object> seen = List.of();
+    private long clockOffset;
+    private long changedAt;
+    private volatile boolean isStopped;
+
+    ClusterWatch(RosterClient client, InstantSource clock, BooleanSupplier isSuspended) {
+        this.client = client;
+        this.clock = clock;
+        this.isSuspended = isSuspended;
+    }
+
+    /** Starts a thread. The client can be that of any kind, as all kinds have their rosters at the same instances. */
+    public static ClusterWatch start(
+            HazelcastInstance member, RosterClient client, InstantSource clock, ErrorHandler failures) {
+        FreezeDetector freezes =
+                new FreezeDetector(client.properties().cluster().failureDetection());
+        ClusterWatch watch = new ClusterWatch(client, clock, freezes.watch(member, client.rosters()::askOthers));
+        Thread thread = new Thread(() -> watch.run(failures), "cluster-watch");
+        thread.setDaemon(true);
+        thread.start();
+        member.getCluster().addMembershipListener(new MembershipAdapter() {
+            @Override
+            public void memberRemoved(MembershipEvent event) {
+                LockSupport.unpark(thread);
+            }
+        });
+        return watch;
+    }
+
+    public void stop() {
+        isStopped = true;
+    }
+
+    void subscribe(Runnable loop) {
+        loops.add(loop);
+    }
+
+    /** Whether the others may have removed this instance, after a freeze. */
+    boolean isSuspended() {
+        return isSuspended.getAsBoolean();
+    }
+
+    private void run(ErrorHandler failures) {
+        while (!isStopped) {
+            long pause = PAUSE_MILLIS;
+            try {
+                pause = step();
+            } catch (RuntimeException | Error e) {
+                failures.handleError(e);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+        }
+    }
+
+    /** Returns the pause until the next call, in milliseconds. The thread calls this, or a simulator in its place. */
+    long step() {
+        Instances instances = client.instances();
+        List<Object> present = List.of(
+                client.rosters().own(), instances.present(), instances.mandate(), client.isWritable(), isSuspended());
+        long now = TimeUnit.NANOSECONDS.toMillis(client.nanoTime().getAsLong());
+        long offset = clock.millis() - now;
+        if (!present.equals(seen) || Math.abs(offset - clockOffset) > CLOCK_STEP_MILLIS) {
+            loops.forEach(Runnable::run);
+            seen = present;
+            clockOffset = offset;
+            changedAt = now;
+        }
+        return now - changedAt < ALERT_MILLIS ? ALERT_PAUSE_MILLIS : PAUSE_MILLIS;
+    }
+}

@@ -1,0 +1,71 @@
+package dev.dispatch.engine.turn;
+
+/**
+ * Groups the exchanges of a busy kind into rounds, since an exchange costs the same whatever it carries. A turn or result that becomes due
+ * after a round waits for the next one. A quiet kind does not wait, and neither do a backlog and deadlines that are far enough apart.
+ *
+ * <p>Times are in epoch milliseconds. Not thread-safe.
+ */
+final class Pace {
+    static final long MAX_SPACING_MILLIS = 125;
+
+    /** Rounds are at most this part of the shortest pause apart that a worker has had lately. */
+    private static final int PARTS_OF_PAUSE = 16;
+
+    /** So many turns a second allow one millisecond between two rounds. */
+    private static final int TURNS_PER_MILLISECOND = 2;
+
+    private static final long WINDOW_MILLIS = 1_000;
+
+    private static final class Window {
+        int turns;
+        long shortestPause = Long.MAX_VALUE;
+    }
+
+    private Window present = new Window();
+    private Window previous = new Window();
+    private long windowSince;
+    private long roundAt;
+
+    /** Notes a turn that has ended, and when the next one of its worker is due. */
+    void ended(long nextTurnAt, long now) {
+        slide(now);
+        present.turns++;
+        present.shortestPause = Math.min(present.shortestPause, Math.max(now, nextTurnAt) - now);
+    }
+
+    private void slide(long now) {
+        long age = Math.abs(now - windowSince);
+        if (age >= WINDOW_MILLIS) {
+            previous = age < 2 * WINDOW_MILLIS ? present : new Window();
+            present = new Window();
+            windowSince = now;
+        }
+    }
+
+    /** Begins a round if something is due and the last round is long enough ago. Returns the time up to which deadlines are served. */
+    long serve(long dueAt, long now) {
+        slide(now);
+        if (roundAt > now || (dueAt <= now && nextRoundAt() <= now)) { // the clock may have stepped back
+            roundAt = now;
+        }
+        return roundAt;
+    }
+
+    /** The deadline for what is due at once: the next round serves it, not the last one. */
+    long soonest(long now) {
+        return now == roundAt && nextRoundAt() > now ? now + 1 : now;
+    }
+
+    /** The time of the last round. */
+    long served() {
+        return roundAt;
+    }
+
+    /** No round begins earlier. */
+    long nextRoundAt() {
+        long byLoad = Math.max(present.turns, previous.turns) / TURNS_PER_MILLISECOND;
+        long byPause = Math.min(present.shortestPause, previous.shortestPause) / PARTS_OF_PAUSE;
+        return roundAt + Math.min(MAX_SPACING_MILLIS, Math.min(byLoad, byPause));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.dispatch.engine.roster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import java.util.Comparator;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class DeadlineIndexTests {
+    private final EntryColumns workers = new EntryColumns(dueAt -> {});
+
+    @Test
+    void firstSlotIsThatOfAScanWhileWorkersComeChangeAndGo() {
+        SplittableRandom random = new SplittableRandom(47);
+        for (int step = 0; step < 20_000; step++) {
+            boolean grows = step / 1_000 % 2 == 0;
+            long at = random.nextInt(40); // many are equal
+            WorkerEntry entry = new WorkerEntry(new byte[0], Deadline.planned(at, 1), 0);
+            int choice = random.nextInt(10);
+            if (workers.size() == 0 || choice < (grows ? 5 : 1)) {
+                workers.add(new WorkerSnapshot("worker " + step, entry, 0, 0, at, 0, null), 0);
+            } else if (choice < 7) {
+                workers.remove(random.nextInt(workers.size()));
+            } else {
+                int slot = random.nextInt(workers.size());
+                workers.nextTurnAt[slot] = at;
+                workers.set(slot, choice == 7 ? entry.steered(true, 1) : entry.held(choice == 8 ? at + 5 : 0));
+            }
+            assertFirst(-1);
+            if (workers.deadlines.earliest() != Roster.NEVER) {
+                int first = workers.deadlines.first();
+                workers.deadlines.skip(first);
+                assertFirst(first);
+                workers.deadlines.restoreSkipped();
+            }
+        }
+    }
+
+    private void assertFirst(int skipped) {
+        IntStream.range(0, workers.size())
+                .filter(slot -> slot != skipped && !workers.entry(slot).paused())
+                .boxed()
+                .min(Comparator.<Integer>comparingLong(this::dueAt).thenComparing(slot -> slot))
+                .ifPresentOrElse(
+                        slot -> {
+                            assertThat(workers.deadlines.first()).isEqualTo(slot);
+                            assertThat(workers.deadlines.earliest()).isEqualTo(dueAt(slot));
+                        },
+                        () -> assertThat(workers.deadlines.earliest()).isEqualTo(Roster.NEVER));
+    }
+
+    private long dueAt(int slot) {
+        return Math.max(workers.nextTurnAt[slot], workers.entry(slot).heldUntil());
+    }
+
+    @Test
+    void sleepingWorkerKeepsEachNumber() {
+        WorkerEntry entry =
+                new WorkerEntry(new byte[] {1}, 2, -3, Integer.MAX_VALUE, 0, false, 0, null, null, -4, 5, -6, 7);
+
+        workers.add(new WorkerSnapshot("Ada", entry, 0, 0, 8, 0, null), 0);
+
+        assertThat(workers.entry(0)).usingRecursiveComparison().isEqualTo(entry);
+    }
+}
