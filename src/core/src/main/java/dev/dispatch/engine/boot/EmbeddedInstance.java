@@ -42,6 +42,14 @@ class EmbeddedInstance {
         };
     }
 
+    /** Waking threads is much of the cost of an exchange. */
+    @Bean
+    MemberConfigCustomizer fewThreads() {
+        int threads = Math.max(1, Math.min(3, Runtime.getRuntime().availableProcessors() / 4));
+        return config -> config.setProperty("hazelcast.io.thread.count", "" + threads)
+                .setProperty("hazelcast.operation.response.thread.count", "0"); // the threads for input do that work
+    }
+
     /** Warns of each other instance that lacks a kind of this one. */
     @Bean
     SmartInitializingSingleton kindCheck(HazelcastInstance hazelcast) {

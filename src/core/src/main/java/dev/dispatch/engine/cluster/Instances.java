@@ -57,6 +57,10 @@ public class Instances {
     /** The members that were seen, less those that have left gracefully or were replaced. */
     private final Set<UUID> expected = new HashSet<>();
 
+    /** What each call and exchange needs to know of the members. */
+    private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long holders) {}
+
+    private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
     private volatile Supplier<Mandate> quorum = () -> Mandate.ALWAYS;
 
     Instances(
@@ -168,7 +172,22 @@ public class Instances {
     }
 
     public Set<UUID> processes() {
-        return cluster.getMembers().stream().map(Instances::process).collect(Collectors.toUnmodifiableSet());
+        return view().processes();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Hazelcast keeps the set until a member joins, leaves or changes its role
+    private View view() {
+        Set<Member> members = cluster.getMembers();
+        View last = view;
+        if (members != last.members()) {
+            last = new View(
+                    members,
+                    members.stream().map(Member::getUuid).collect(Collectors.toUnmodifiableSet()),
+                    members.stream().map(Instances::process).collect(Collectors.toUnmodifiableSet()),
+                    members.stream().filter(member -> !member.isLiteMember()).count());
+            view = last;
+        }
+        return last;
     }
 
     private static UUID process(Member member) {
@@ -200,10 +219,7 @@ public class Instances {
 
     /** Whether there are enough instances to take turns and to accept commands. Drained ones do not count. */
     public boolean areEnough() {
-        return cluster.getMembers().stream()
-                        .filter(member -> !member.isLiteMember())
-                        .count()
-                >= minimum;
+        return view().holders() >= minimum;
     }
 
     /** Says what is wrong while there are not {@linkplain #areEnough enough} instances. */
@@ -293,7 +309,7 @@ public class Instances {
 
     /** The ids of all members. */
     public Set<UUID> present() {
-        return cluster.getMembers().stream().map(Member::getUuid).collect(Collectors.toUnmodifiableSet());
+        return view().ids();
     }
 
     private Stream<Instance> active() {

@@ -179,6 +179,12 @@ public record RosterClient(
     }
 
     private <R> Map<Integer, R> query(long start, Set<Integer> keys, RosterQuery<R> query) {
+        if (keys.size() == 1) { // takes a fraction of the time
+            int key = keys.iterator().next();
+            R answer = this.<@Nullable R>await(
+                    start, () -> rosters.submit(key, query), each -> each != null || !rosters.areStored());
+            return answer == null ? Map.of() : Map.of(key, answer);
+        }
         return await(
                 start,
                 () -> rosters.submit(keys, query),

@@ -7,7 +7,6 @@ import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.Partition;
@@ -34,7 +33,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,9 +85,13 @@ public class Rosters {
 
     /** The keys of the rosters that this instance owns. A local read. */
     public Set<Integer> own() {
-        return keys.stream()
-                .filter(key -> owner(key).filter(Member::localMember).isPresent())
-                .collect(Collectors.toSet());
+        Set<Integer> own = new HashSet<>();
+        for (int key : keys) {
+            if (owner(key).filter(Member::localMember).isPresent()) {
+                own.add(key);
+            }
+        }
+        return own;
     }
 
     /** Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done the same. */
@@ -160,11 +162,6 @@ public class Rosters {
 
     public <R> CompletionStage<Map<Integer, R>> submit(
             Set<Integer> keys, EntryProcessor<Integer, Roster, R> processor) {
-        if (keys.size() == 1 && processor instanceof ReadOnly) { // takes a fraction of the time
-            int key = keys.iterator().next();
-            return submit(key, processor)
-                    .thenApplyAsync(answer -> answer == null ? Map.of() : Map.of(key, answer), Runnable::run);
-        }
         return guarded(() -> map.submitToKeys(keys, processor));
     }
 

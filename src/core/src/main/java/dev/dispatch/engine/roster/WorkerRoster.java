@@ -1,8 +1,10 @@
 package dev.dispatch.engine.roster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.dispatch.engine.roster.WorkerEntry.Attempt;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -199,69 +201,70 @@ public final class WorkerRoster extends Roster {
         }
     }
 
-    /**
-     * Results in columns, which take a fraction of the time to send.
-     *
-     * @param lengths of the states, or, without one, minus the ordinal of the outcome
-     * @param states one after the other
-     * @param traces empty if no result has one
-     */
+    /** Results in one array, which takes a fraction of the time to send. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    public record Results(
-            String[] names,
-            long[] tokens,
-            long[] nextTurnAt,
-            long[] schedules,
-            long[] plannedAt,
-            String[] failures,
-            int[] tookMillis,
-            int[] lengths,
-            byte[] states,
-            @Nullable String[] traces) {
+    public record Results(byte[] packed) {
         private static final Outcome[] OUTCOMES = Outcome.values();
+        private static final int NULL = -1;
+
+        /** The bytes of a result besides its texts and state. */
+        private static final int FIXED_BYTES = 4 * Long.BYTES + 5 * Integer.BYTES + 1;
 
         public static Results of(List<Result> results) {
-            ByteArrayOutputStream states = new ByteArrayOutputStream();
-            results.stream().map(Result::state).filter(Objects::nonNull).forEach(states::writeBytes);
-            return new Results(
-                    results.stream().map(Result::name).toArray(String[]::new),
-                    results.stream().mapToLong(Result::token).toArray(),
-                    results.stream().mapToLong(result -> result.next().at()).toArray(),
-                    results.stream()
-                            .mapToLong(result -> result.next().schedule())
-                            .toArray(),
-                    results.stream()
-                            .mapToLong(result -> result.next().plannedAt())
-                            .toArray(),
-                    results.stream().map(Result::failure).toArray(String[]::new),
-                    results.stream().mapToInt(Result::tookMillis).toArray(),
-                    results.stream().mapToInt(Results::length).toArray(),
-                    states.toByteArray(),
-                    results.stream().allMatch(result -> result.trace() == null)
-                            ? new String[0]
-                            : results.stream().map(Result::trace).toArray(String[]::new));
+            int most = 0;
+            for (Result result : results) {
+                int chars = result.name().length()
+                        + result.failure().length()
+                        + (result.trace() == null ? 0 : result.trace().length());
+                most = Math.addExact(
+                        most, FIXED_BYTES + 3 * chars + (result.state() == null ? 0 : result.state().length));
+            }
+            ByteBuffer out = ByteBuffer.allocate(most);
+            for (Result result : results) {
+                put(out, result.name().getBytes(UTF_8)).putLong(result.token());
+                put(out, result.state())
+                        .putLong(result.next().at())
+                        .putLong(result.next().schedule())
+                        .putLong(result.next().plannedAt());
+                put(out, result.failure().getBytes(UTF_8))
+                        .put((byte) result.outcome().ordinal())
+                        .putInt(result.tookMillis());
+                put(out, result.trace() == null ? null : result.trace().getBytes(UTF_8));
+            }
+            return new Results(Arrays.copyOf(out.array(), out.position()));
         }
 
-        private static int length(Result result) {
-            return result.state() == null ? -result.outcome().ordinal() : result.state().length;
+        private static ByteBuffer put(ByteBuffer out, byte @Nullable [] bytes) {
+            return bytes == null ? out.putInt(NULL) : out.putInt(bytes.length).put(bytes);
         }
 
         public void forEach(Consumer<Result> action) {
-            int end = 0;
-            for (int i = 0; i < names.length; i++) {
-                int start = end;
-                end += Math.max(0, lengths[i]);
-                byte[] state = lengths[i] < 0 ? null : Arrays.copyOfRange(states, start, end);
+            for (ByteBuffer in = ByteBuffer.wrap(packed); in.hasRemaining(); ) {
                 action.accept(new Result(
-                        names[i],
-                        tokens[i],
-                        state,
-                        new Deadline(nextTurnAt[i], schedules[i], plannedAt[i]),
-                        failures[i],
-                        OUTCOMES[Math.max(0, -lengths[i])],
-                        tookMillis[i],
-                        traces.length == 0 ? null : traces[i]));
+                        Objects.requireNonNull(text(in)),
+                        in.getLong(),
+                        bytes(in),
+                        new Deadline(in.getLong(), in.getLong(), in.getLong()),
+                        Objects.requireNonNull(text(in)),
+                        OUTCOMES[in.get()],
+                        in.getInt(),
+                        text(in)));
             }
+        }
+
+        private static byte @Nullable [] bytes(ByteBuffer in) {
+            int length = in.getInt();
+            if (length == NULL) {
+                return null;
+            }
+            byte[] bytes = new byte[length];
+            in.get(bytes);
+            return bytes;
+        }
+
+        private static @Nullable String text(ByteBuffer in) {
+            byte[] bytes = bytes(in);
+            return bytes == null ? null : new String(bytes, UTF_8);
         }
     }
 

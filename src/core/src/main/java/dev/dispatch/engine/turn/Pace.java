@@ -12,8 +12,7 @@ final class Pace {
     /** Rounds are at most this part of the shortest pause apart that a worker has had lately. */
     private static final int PARTS_OF_PAUSE = 16;
 
-    /** So many turns a second allow one millisecond between two rounds. */
-    private static final int TURNS_PER_MILLISECOND = 2;
+    private static final long MAX_RIDE_MILLIS = 200;
 
     private static final long WINDOW_MILLIS = 1_000;
 
@@ -64,8 +63,17 @@ final class Pace {
 
     /** No round begins earlier. */
     long nextRoundAt() {
-        long byLoad = Math.max(present.turns, previous.turns) / TURNS_PER_MILLISECOND;
+        return roundAt + spacing();
+    }
+
+    /** How long a result may wait for an exchange that a later turn needs anyway. */
+    long rideMillis() {
+        return Math.min(MAX_RIDE_MILLIS, 3 * spacing());
+    }
+
+    private long spacing() {
+        long byLoad = Math.max(present.turns, previous.turns); // a millisecond for each turn a second
         long byPause = Math.min(present.shortestPause, previous.shortestPause) / PARTS_OF_PAUSE;
-        return roundAt + Math.min(MAX_SPACING_MILLIS, Math.min(byLoad, byPause));
+        return Math.min(MAX_SPACING_MILLIS, Math.min(byLoad, byPause));
     }
 }

@@ -147,15 +147,21 @@ final class RosterLink {
         }
     }
 
-    /** While this instance stops, it keeps a failure to itself: another instance then repeats the turn at once. */
-    void end(RunningTurn<?> turn, boolean isEnding, long now) {
+    /**
+     * Keeps the result of a turn for an exchange. While this instance stops, it keeps a failure to itself: another instance then repeats the turn
+     * at once.
+     *
+     * @param rideMillis see {@link Pace#rideMillis}
+     */
+    void end(RunningTurn<?> turn, boolean isEnding, long now, long rideMillis) {
         running.remove(turn.token());
         WorkerRoster.Result result = turn.result();
         if (isEnding && result.isFailure()) {
             isUnsettled = true;
             return;
         }
-        long wait = running.isEmpty() ? 0 : COLLECT_MILLIS;
+        long ride = isOwn && nextTurnAt <= now + rideMillis ? nextTurnAt - now : 0;
+        long wait = Math.max(ride, running.isEmpty() ? 0 : COLLECT_MILLIS);
         deliverAt = Math.min(
                 deliverAt, Math.min(now + wait, Math.max(now, result.next().at())));
         results.add(result);
@@ -168,6 +174,11 @@ final class RosterLink {
         if (exchange != null && now - exchange.here().since().toEpochMilli() > ANSWER_MILLIS) {
             repeat();
         }
+    }
+
+    /** Has the results delivered now. */
+    void hurry() {
+        isUnsettled |= !results.isEmpty();
     }
 
     void cancelWaiting() {

@@ -145,6 +145,7 @@ final class TurnLoop<S> {
     void endTurns() {
         tell(() -> {
             isEnding = true;
+            rosters.values().forEach(RosterLink::hurry);
             cancelWaiting();
         });
     }
@@ -214,7 +215,8 @@ final class TurnLoop<S> {
         long now = clock.millis();
         for (RunningTurn<?> turn = threads.takeEnded(now); turn != null; turn = threads.takeEnded(now)) {
             turn.abandon(); // counts only if the next line fails
-            Objects.requireNonNull(rosters.get(turn.roster())).end(turn, isEnding, isEnding ? now : pace.soonest(now));
+            Objects.requireNonNull(rosters.get(turn.roster()))
+                    .end(turn, isEnding, isEnding ? now : pace.soonest(now), isEnding ? 0 : pace.rideMillis());
             metrics.count(turn, now);
             pace.ended(turn.result().next().at(), now);
             activeAt = now;

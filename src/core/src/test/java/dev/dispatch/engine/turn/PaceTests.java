@@ -20,7 +20,7 @@ class PaceTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 60000, 0", "80, 60000, 40", "5000, 60000, 125", "5000, 160, 10", "5000, 0, 0", "5000, -700, 0"})
+    @CsvSource({"0, 60000, 0", "80, 60000, 80", "5000, 60000, 125", "5000, 160, 10", "5000, 0, 0", "5000, -700, 0"})
     void spacingGrowsWithLoadAndPause(int turns, long pause, long spacing) {
         roundAfter(turns, pause);
 

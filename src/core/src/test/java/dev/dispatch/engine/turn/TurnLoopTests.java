@@ -327,8 +327,7 @@ class TurnLoopTests {
             long pause = Math.min(1_000L << (attempt - 1), 3_600_000);
             Map<Long, Long> byTenth = roster.living().stream()
                     .collect(Collectors.groupingBy(
-                            each -> Math.min(9, (each.nextTurnAt() - failedAt) * 10 / pause),
-                            Collectors.counting()));
+                            each -> Math.min(9, (each.nextTurnAt() - failedAt) * 10 / pause), Collectors.counting()));
             assertThat(roster.living()).allMatch(each -> each.nextTurnAt() <= failedAt + pause);
             assertThat(byTenth)
                     .containsOnlyKeys(5L, 6L, 7L, 8L, 9L)
