@@ -1,7 +1,9 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Call;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +33,18 @@ final class Promises {
 
         final Predicate<WorkerSnapshot> holds;
         final long enlistedAt;
+
+        /** Of the roster and the worker when the promise was made. */
+        final long term;
+
+        final long version;
         boolean mayEnd;
 
-        Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, long enlistedAt) {
-            this.enlistedAt = enlistedAt;
+        Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, @Nullable Roster roster) {
+            WorkerSnapshot worker = roster == null ? null : roster.find(name);
+            this.enlistedAt = enlistedAt(roster, name);
+            this.term = term(roster);
+            this.version = worker == null ? 0 : WorkerEntry.of(worker).version();
             this.side = side;
             this.name = name;
             this.call = call;
@@ -45,20 +56,34 @@ final class Promises {
             return (worker == null || !worker.lives()) ? mayEnd : holds.test(worker);
         }
 
-        /** A copy with an earlier or later worker of the name may lack the change, although nothing in it is wrong. */
+        /**
+         * A copy may lack the change, although nothing in it is wrong: it has an earlier or later worker of the name, or an end or pause that
+         * the other side of a split has not acknowledged.
+         */
         boolean isIn(Roster copy) {
-            return enlistedAt(copy, name) == enlistedAt && isKeptBy(copy.find(name));
+            WorkerSnapshot worker = copy.find(name);
+            return enlistedAt(copy, name) == enlistedAt
+                    && isKeptBy(worker)
+                    && !isEarlierPause(worker)
+                    && (term(copy) >= term || (worker != null && call != Call.PAUSE));
         }
 
         boolean isIn(@Nullable WorkerSnapshot row) {
-            return row != null && row.enlistedAt() >= enlistedAt && isKeptBy(row);
+            return row != null && row.enlistedAt() >= enlistedAt && isKeptBy(row) && !isEarlierPause(row);
+        }
+
+        private boolean isEarlierPause(@Nullable WorkerSnapshot worker) {
+            return call == Call.PAUSE
+                    && worker != null
+                    && worker.lives()
+                    && WorkerEntry.of(worker).version() < version;
         }
     }
 
     private final WorkerSimulation world;
     private final List<Promise> promises = new ArrayList<>();
 
-    /** By key, when a roster was last loaded, or lost a copy for good. */
+    /** By key. */
     private final Map<Integer, Long> lapsedAt = new HashMap<>();
 
     Promises(WorkerSimulation world) {
@@ -80,7 +105,7 @@ final class Promises {
                 name,
                 call,
                 holds,
-                enlistedAt(side.partitions.get(world.key(name)).backup.getValue(), name));
+                side.partitions.get(world.key(name)).backup.getValue());
         if (isStored(promise) || !hasLapsed(name, asOf)) {
             promises.removeIf(earlier -> call == null && earlier.call == null && earlier.name.equals(name));
             promises.add(promise);
@@ -94,8 +119,19 @@ final class Promises {
                 : found.tombstone() != null ? found.tombstone().enlistedAt() : 0;
     }
 
+    private static long term(@Nullable Roster roster) {
+        return roster == null
+                ? 0
+                : LongStream.of(((WorkerRoster) roster).extras().terms()).max().orElse(0);
+    }
+
+    /** When the roster of a worker was last loaded, or lost a copy for good. */
+    long lapsedAt(String name) {
+        return lapsedAt.getOrDefault(world.key(name), 0L);
+    }
+
     boolean hasLapsed(String name, long since) {
-        return lapsedAt.getOrDefault(world.key(name), 0L) >= since;
+        return lapsedAt(name) >= since;
     }
 
     private boolean isStored(Promise promise) {

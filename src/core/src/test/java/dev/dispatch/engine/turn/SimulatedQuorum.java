@@ -124,7 +124,11 @@ final class SimulatedQuorum implements Peers {
                         }
                     }
                 }));
-        return answer.orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS);
+        return answer.orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS).whenComplete((stance, failure) -> {
+            if (failure != null) {
+                world.log("%s misses an answer", instance);
+            }
+        });
     }
 
     @Override

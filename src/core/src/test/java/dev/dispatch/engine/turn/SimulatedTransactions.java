@@ -46,6 +46,9 @@ final class SimulatedTransactions {
     private final Set<String> unsavedMails = new TreeSet<>();
     private final Map<String, String> turnIds = new HashMap<>();
 
+    /** Mails whose turn was running at a split, and has not run again since. */
+    private final Set<String> cutOff = new HashSet<>();
+
     /** The least stamp of each account's next turn. */
     private final Map<String, Integer> stamps = new HashMap<>();
 
@@ -121,12 +124,14 @@ final class SimulatedTransactions {
             WorkerSnapshot stored = world.store.row(name);
             boolean isFirst = (stored == null || stored.lives())
                     && turn.id().equals(turnIds.computeIfAbsent(name, key -> turn.id()));
+            boolean wasCutOff = !isLate && cutOff.remove(name);
             // Two sides may run the mail, under one id
             world.invariants.require(
                     Invariant.COMMIT_TAKES_EFFECT_ONCE,
                     isFirst
                             || (turn.id().equals(turnIds.get(name))
                                     && (isLate
+                                            || wasCutOff
                                             || world.invariants.wasContested(Objects.requireNonNull(mails.get(name))))),
                     () -> name + " returns");
             turn.finish();
@@ -139,6 +144,15 @@ final class SimulatedTransactions {
         }
         time.sleep(world.random.nextInt(4) == 0 ? world.random.nextInt(2_000) : 0);
         return state;
+    }
+
+    void split() {
+        turnIds.keySet().stream()
+                .filter(mail -> {
+                    WorkerSnapshot worker = find(mail);
+                    return worker != null && WorkerEntry.of(worker).attempt() != null;
+                })
+                .forEach(cutOff::add);
     }
 
     /** Rows whose effects were not saved are applied again, before their workers take a turn. */
@@ -188,7 +202,7 @@ final class SimulatedTransactions {
     private @Nullable WorkerSnapshot find(String name) {
         Roster roster =
                 world.cluster.main().partitions.get(world.key(name)).backup.getValue();
-        return Objects.requireNonNull(roster).find(name);
+        return roster == null ? null : roster.find(name);
     }
 
     private int stamp(String name) {

@@ -340,8 +340,15 @@ final class WorkerInvariants {
                         || !world.cluster.sides.contains(other)
                         || other.isOusted
                         || side.isOusted
-                        || Mandates.term(other) == 0,
+                        || Mandates.term(other) == 0
+                        || hasLostItsVoters(other),
                 () -> describe(run.worker()));
+    }
+
+    /** The others keep their mandate until they notice the crash. */
+    private static boolean hasLostItsVoters(Side side) {
+        return side.view.stream().anyMatch(member -> !member.isAlive)
+                && side.centers.stream().noneMatch(center -> center.mandate().mayUseStore());
     }
 
     private void promiseState(Run run, long asOf) {
@@ -357,6 +364,7 @@ final class WorkerInvariants {
     void ended(SimulatedInstance center, RunningTurn<?> turn, boolean hasSucceeded) {
         world.log("%s ends %s, %s", center, turn.name(), hasSucceeded ? "completed" : "failed");
         busyAt.put(turn.name(), time.now());
+        kills = turn.name().equals(Role.KILLER.name()) && center.isAlive ? 0 : kills;
         running.stream()
                 .filter(run ->
                         run.attempt().token() == turn.token() && hasSucceeded && center.isLeaving && !center.isStopped)
@@ -492,13 +500,20 @@ final class WorkerInvariants {
                         : task.paused()
                                 ? Roster.NEVER
                                 : Math.max(worker.nextTurnAt(), Math.max(task.heldUntil(), task.version()));
-                long since = Math.max(dueAt, Math.max(calmSince, busyAt.getOrDefault(name, 0L)));
+                // A roster that is loaded again has earlier deadlines
+                long loadedAt = Math.max(promises.lapsedAt(name), killerForgivenAt());
+                long since = Math.max(Math.max(dueAt, loadedAt), Math.max(calmSince, busyAt.getOrDefault(name, 0L)));
                 require(
                         mark != null ? Invariant.MARK_HAS_A_THREAD : Invariant.DUE_WORKER_RUNS_SOON,
                         time.now() - since < MAX_DELAY_MILLIS + world.skewMillis,
                         () -> describe(worker));
             });
         }
+    }
+
+    /** Losses are counted in the roster alone, so the killer causes three more crashes if that is lost. */
+    private long killerForgivenAt() {
+        return busyAt.containsKey(Role.KILLER.name()) ? promises.lapsedAt(Role.KILLER.name()) : 0;
     }
 
     private void beginEra() {
@@ -511,6 +526,7 @@ final class WorkerInvariants {
 
     void split() {
         beginEra();
+        world.transactions.split();
         beforeSplit.clear();
         changedInDoubt.clear();
         world.cluster.main().partitions.forEach(partition -> beforeSplit.putAll(partition.committed()));
