@@ -31,8 +31,8 @@ final class Run {
     /** Includes the 5 s of failure detection. */
     private static final int AFTER_SILENCE = 10;
 
-    /** Less than the 15 s for which a start watches instances that are not known to be dead. */
-    private static final int NO_WAIT = 14;
+    /** A start that must watch instances, as they are not known to be dead, takes longer. */
+    private static final int NO_WAIT = 10;
 
     /** For a restart, and for healing. */
     private static final int RECOVERY = 20;

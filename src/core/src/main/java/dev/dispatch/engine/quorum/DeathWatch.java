@@ -1,5 +1,6 @@
 package dev.dispatch.engine.quorum;
 
+import java.util.concurrent.TimeUnit;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.net.InetSocketAddress;
@@ -14,8 +15,11 @@ import java.util.function.LongPredicate;
 
 /** Tells from the rows of instances which of them are known to be dead. Not thread-safe. */
 final class DeathWatch {
-    /** A heartbeat that this instance has watched standing still for so long has ended. */
+    /** A heartbeat of this age has ended, if this instance has watched it. */
     static final Duration SILENCE = Duration.ofSeconds(15);
+
+    /** After an outage all heartbeats are old. A live instance writes again within 6 s: the timeout of a statement, and one interval. */
+    static final Duration WATCH = Duration.ofSeconds(10);
 
     /** Two hosts can have the same name or private address. So no evidence counts against an instance with a later heartbeat. */
     private static final long RECENT_MILLIS = 2_000;
@@ -44,8 +48,11 @@ final class DeathWatch {
             Silence silence =
                     before != null && before.seenAt() == row.seenAt() ? before : new Silence(row.seenAt(), now);
             next.put(row.process(), silence);
-            boolean isQuiet = self.seenAt() - row.seenAt() >= RECENT_MILLIS;
-            if (now - silence.since() >= SILENCE.toNanos()
+            long watched = TimeUnit.NANOSECONDS.toMillis(now - silence.since());
+            long age = self.seenAt() - row.seenAt();
+            boolean isQuiet = age >= RECENT_MILLIS;
+            // The age is too low if the clock of the database was set back
+            if ((watched >= WATCH.toMillis() && Math.max(age, watched) >= SILENCE.toMillis())
                     || (isQuiet
                             && (hasEndedHere(row.identity(), self.identity())
                                     || rows.stream().anyMatch(other -> replaces(other, row))))) {

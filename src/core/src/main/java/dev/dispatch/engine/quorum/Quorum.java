@@ -38,8 +38,8 @@ public final class Quorum {
     /** How long calls wait for the database to decide, and how long the oldest member has to record a change. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** After such a pause of this process, another may have taken it for dead. */
-    private static final Duration FREEZE = DeathWatch.SILENCE.dividedBy(2);
+    /** After such a pause of this process, another may have taken it for dead. A shorter one and a heartbeat fit into a watch. */
+    private static final Duration FREEZE = DeathWatch.WATCH.minusMillis(2_500);
 
     /** How long an instance that Hazelcast has reset for a merge waits for the others of its side. They rejoin one by one. */
     private static final Duration REUNION = Duration.ofSeconds(10);

@@ -23,7 +23,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Every method can throw a {@link StoreException}. Not thread-safe.
  */
 public class InstanceTable {
-    /** Well below the silence after which an instance counts as dead. */
+    /** Well below the time for which others watch a heartbeat before its instance counts as dead. */
     static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final Pattern SERVERS = Pattern.compile("//(?:[^/?;]*@)?([^/?;]+)");

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.quorum;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.store.InstanceTable.Identity;
@@ -35,11 +37,20 @@ class DeathWatchTests {
     }
 
     @Test
-    void oldHeartbeatEndsOnlyAfterItWasWatchedFor15Seconds() {
+    void oldHeartbeatEndsOnlyAfterItWasWatchedFor10Seconds() {
         InstanceRow silent = row("there", ENDED, "10.0.0.2", 0, 1);
         assertThat(isDead(silent, 100)).isFalse();
-        assertThat(isDead(silent, 114)).isFalse();
-        assertThat(isDead(silent, 115)).isTrue();
+        assertThat(isDead(silent, 109)).isFalse();
+        assertThat(isDead(silent, 110)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"98, 113", "3600, 115"}) // the second is from before the clock was set back
+    void watchedHeartbeatEndsOnlyWhenItIs15SecondsOld(int seenAt, int deadAt) {
+        InstanceRow silent = row("there", ENDED, "10.0.0.2", 0, seenAt);
+        assertThat(isDead(silent, 100)).isFalse();
+        assertThat(isDead(silent, deadAt - 1)).isFalse();
+        assertThat(isDead(silent, deadAt)).isTrue();
     }
 
     @Test

@@ -14,7 +14,7 @@ import java.util.UUID;
 
 /** Checks that one side acts, and finds the one documented case in which two do. */
 final class Mandates {
-    /** How long an instance watches a heartbeat stand still. */
+    /** The age at which a heartbeat has ended. */
     static final long SILENCE_MILLIS = 15_000;
 
     private final WorkerSimulation world;
