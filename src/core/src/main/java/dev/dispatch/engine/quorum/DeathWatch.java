@@ -1,6 +1,5 @@
 package dev.dispatch.engine.quorum;
 
-import java.util.concurrent.TimeUnit;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.net.InetSocketAddress;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /** Tells from the rows of instances which of them are known to be dead. Not thread-safe. */

@@ -93,7 +93,9 @@ public final class Quorum {
     private boolean wasGranted;
     private long retryAt;
     private long recordedAt;
-    private @Nullable Roll learned;
+
+    /** The last one that was observed. A later one may have voters that the electorate does not know yet. */
+    private @Nullable Roll roll;
 
     /**
      * Creates an instance that may not act yet.
@@ -152,9 +154,9 @@ public final class Quorum {
         // Only now, as other threads then rely on the mandate
         members = present;
         observedAt = now;
-        Roll roll = heartbeat.roll();
-        if (roll != null && roll.failure() == null && !roll.equals(learned)) {
-            learned = roll;
+        Roll before = roll;
+        roll = heartbeat.roll();
+        if (roll != null && roll.failure() == null && !roll.equals(before)) {
             learn(roll.voters(), true, List.of());
         }
     }
@@ -210,7 +212,6 @@ public final class Quorum {
     }
 
     private Stance stance(boolean isTogether) {
-        Roll roll = heartbeat.roll();
         return new Stance(
                 self,
                 highest,
@@ -255,7 +256,6 @@ public final class Quorum {
             lostTerm = (epoch + 1) * TERMS_PER_EPOCH - 1;
         }
         strandedIn = epoch;
-        Roll roll = heartbeat.roll();
         // After a freeze, the first attempt may fail only because its connection is gone
         boolean isInformed =
                 roll != null && roll.readAt() - wokeAt >= (roll.failure() == null ? 0 : PATIENCE.toNanos());

@@ -111,7 +111,7 @@ class OneClusterTests {
 
         assertThat(workers(second.join()).find("Ada").orElseThrow().state().count())
                 .isEqualTo(7);
-        assertThat(output).containsOnlyOnce("Set dispatch.cluster.discovery=database at all instances");
+        assertThat(output).containsOnlyOnce("This instance takes no turns and no changes");
     }
 
     @Test
