@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Quorum {
     /** The terms of an epoch follow those of the one before, however many losses that had. */
-    private static final long TERMS_PER_EPOCH = 1_000_000;
+    static final long TERMS_PER_EPOCH = 1_000_000;
 
     private static final long IDLE_MILLIS = 500;
     private static final long RETRY_MILLIS = 50;
@@ -40,9 +40,6 @@ public final class Quorum {
 
     /** After such a pause of this process, another may have taken it for dead. A shorter one and a heartbeat fit into a watch. */
     private static final Duration FREEZE = DeathWatch.WATCH.minusMillis(2_500);
-
-    /** How long an instance that Hazelcast has reset for a merge waits for the others of its side. They rejoin one by one. */
-    private static final Duration REUNION = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(Quorum.class);
 
@@ -54,6 +51,8 @@ public final class Quorum {
     private final Runnable wake;
     private final Runnable beatNow;
     private final Electorate electorate = new Electorate();
+    private final Retirement retirement = new Retirement();
+    private final Reunion reunion = new Reunion();
 
     private volatile Mandate mandate = Mandate.PENDING;
     private volatile Map<UUID, Peer> members = Map.of();
@@ -67,22 +66,8 @@ public final class Quorum {
 
     private long doubtedAt;
 
-    /** The highest term before this instance last lost its own; 0 if it has one, or its rosters are retired. */
-    private long lostTerm;
-
-    /** The epoch in which this instance found no voter among the members; 0 if it finds one. */
-    private long strandedIn;
-
-    /** Whether others may have gone on without this instance since then. */
-    private boolean wasApart;
-
     /** Only a heartbeat that begins after this time tells what has happened during a freeze. */
     private long wokeAt;
-
-    private long resetAt;
-
-    /** Those that held data at the end of the last term. */
-    private List<UUID> companions = List.of();
 
     /** Identifies the round or retirement that is under way; null if none is. */
     private @Nullable Object pending;
@@ -119,7 +104,7 @@ public final class Quorum {
         this.wake = wake;
         this.beatNow = beatNow;
         observedAt = doubtedAt = retryAt = recordedAt = nanoTime.getAsLong();
-        wokeAt = resetAt = observedAt - TimeUnit.DAYS.toNanos(1);
+        wokeAt = observedAt - TimeUnit.DAYS.toNanos(1);
     }
 
     /** Knows of each member that was lost before the call. */
@@ -141,8 +126,8 @@ public final class Quorum {
             if (!present.containsKey(id) && (peer.holdsData() || !electorate.hasResigned(peer.process()))) {
                 doubt();
                 if (peer.process().equals(self)) {
-                    resetAt = now;
-                    lostTerm = Math.min(lostTerm, highest); // the other side's rosters are not this one's to retire
+                    reunion.begin(now);
+                    retirement.rejoins(highest);
                 }
             }
         });
@@ -163,8 +148,8 @@ public final class Quorum {
 
     private void doubt() {
         if (term != 0) {
-            lostTerm = highest;
-            companions = holders();
+            retirement.termEnded(highest);
+            reunion.termEnded(holders());
             doubtedAt = nanoTime.getAsLong();
         }
         term = 0;
@@ -189,7 +174,9 @@ public final class Quorum {
         if (isLeftOut || (term != 0 && !electorate.isMajority(together()))) {
             doubt();
         }
-        wasApart |= isLeftOut;
+        if (isLeftOut) {
+            retirement.setApart();
+        }
         if (term != 0) {
             grant();
         }
@@ -223,20 +210,14 @@ public final class Quorum {
     }
 
     private boolean isReady() {
-        // A reset drops all backups, so an instance that is still on its way has the only copies of its rosters
-        Set<UUID> together = together();
-        boolean awaitsOthers = nanoTime.getAsLong() - resetAt < REUNION.toNanos()
-                && electorate.isVoter(self) // one that was left out must not hold up those that went on
-                && !(electorate.missing(together).isEmpty() && together.containsAll(companions));
+        // One that was left out must not hold up those that went on
+        boolean awaitsOthers =
+                electorate.isVoter(self) && reunion.awaitsOthers(electorate, together(), nanoTime.getAsLong());
         return !peers.isMerging() && !awaitsOthers && !mustRetire() && !electorate.hasResigned(self);
     }
 
-    /** The rosters of an instance that was left out lack what the others have done. The store has that, even if they have ended. */
     private boolean mustRetire() {
-        return wasApart
-                && lostTerm != 0
-                && !electorate.isVoter(self)
-                && holders().contains(self);
+        return retirement.isDue() && !electorate.isVoter(self) && holders().contains(self);
     }
 
     /** Decides, or begins what is needed for that. Returns the longest pause until the next call, in milliseconds. */
@@ -245,57 +226,69 @@ public final class Quorum {
         if (electorate.hasResigned(self)) {
             return IDLE_MILLIS;
         }
-        long now = nanoTime.getAsLong();
         electorate.retain(members.values().stream().map(Peer::process).collect(Collectors.toSet()));
         Set<UUID> together = together();
         boolean isMajority = electorate.isMajority(together);
-        boolean isStranded = !electorate.hasVoter(together) && !peers.isMerging();
-        long epoch = !isStranded ? 0 : electorate.voters().epoch();
-        if (epoch > strandedIn) {
-            // An instance can hold copies although it has never had a term
-            lostTerm = (epoch + 1) * TERMS_PER_EPOCH - 1;
-        }
-        strandedIn = epoch;
-        // After a freeze, the first attempt may fail only because its connection is gone
-        boolean isInformed =
-                roll != null && roll.readAt() - wokeAt >= (roll.failure() == null ? 0 : PATIENCE.toNanos());
-        Roll fresh = isInformed
-                        && roll != null
-                        && roll.failure() == null
-                        && now - roll.readAt() < Heartbeat.MAX_GAP.toNanos()
-                ? roll
-                : null;
+        noteWhetherApart(together, isMajority);
+        Roll fresh = freshRoll();
         Voters next = fresh == null ? null : nextVoters(fresh, together);
-        if (isMajority && next == null) {
-            recordedAt = now;
-        }
         if (!isMajority) {
-            wasApart |= isStranded || electorate.isVoter(self); // else a voter of this side sees to its rosters
-            boolean mayWin = (next != null
-                            || electorate.isAtLeastHalf(together)
-                            || electorate.missing(together).isEmpty())
-                    && now - doubtedAt < PATIENCE.toNanos();
-            if (isInformed && !mayWin && (next == null || (wasGranted && !mandate.isDenied()))) {
-                deny(denials.explain(
-                        electorate,
-                        together,
-                        !holders().isEmpty(),
-                        Objects.requireNonNull(roll),
-                        fresh != null,
-                        wasGranted));
-            }
+            denyUnlessDecidedSoon(together, next != null, fresh != null);
+        } else if (next == null) {
+            recordedAt = nanoTime.getAsLong();
         }
-        // One proposal is enough, unless its instance lacks the database
-        boolean proposes =
-                next != null && (!isMajority || holders().indexOf(self) == 0 || now - recordedAt > PATIENCE.toNanos());
-        if (pending == null && now - retryAt >= 0 && !peers.isMerging() && together.contains(self)) {
-            if (mustRetire()) {
-                retire();
-            } else if (proposes || (isMajority && isInformed && (term == 0 || isUntold))) {
-                round(proposes ? next : null);
-            }
+        if (pending == null && nanoTime.getAsLong() - retryAt >= 0 && !peers.isMerging() && together.contains(self)) {
+            begin(next, isMajority);
         }
         return term == 0 || next != null ? RETRY_MILLIS : IDLE_MILLIS;
+    }
+
+    private void noteWhetherApart(Set<UUID> together, boolean isMajority) {
+        boolean isStranded = !electorate.hasVoter(together) && !peers.isMerging();
+        retirement.strandedIn(isStranded ? electorate.voters().epoch() : 0);
+        if (!isMajority && (isStranded || electorate.isVoter(self))) { // else a voter of this side sees to its rosters
+            retirement.setApart();
+        }
+    }
+
+    /** Whether the database was asked since the last freeze. The first attempt may fail only because its connection is gone. */
+    private boolean isInformed() {
+        return roll != null && roll.readAt() - wokeAt >= (roll.failure() == null ? 0 : PATIENCE.toNanos());
+    }
+
+    /** Null unless the database answers. */
+    private @Nullable Roll freshRoll() {
+        boolean isFresh = roll != null
+                && roll.failure() == null
+                && isInformed()
+                && nanoTime.getAsLong() - roll.readAt() < Heartbeat.MAX_GAP.toNanos();
+        return isFresh ? roll : null;
+    }
+
+    private void denyUnlessDecidedSoon(Set<UUID> together, boolean mayPropose, boolean isFresh) {
+        boolean mayWin = (mayPropose
+                        || electorate.isAtLeastHalf(together)
+                        || electorate.missing(together).isEmpty())
+                && nanoTime.getAsLong() - doubtedAt < PATIENCE.toNanos();
+        if (isInformed() && !mayWin && (!mayPropose || (wasGranted && !mandate.isDenied()))) {
+            deny(denials.explain(
+                    electorate, together, !holders().isEmpty(), Objects.requireNonNull(roll), isFresh, wasGranted));
+        }
+    }
+
+    /** Begins a retirement or a round, if one is needed. */
+    private void begin(@Nullable Voters next, boolean isMajority) {
+        // One proposal is enough, unless its instance lacks the database
+        boolean proposes = next != null
+                && (!isMajority
+                        || holders().indexOf(self) == 0
+                        || nanoTime.getAsLong() - recordedAt > PATIENCE.toNanos());
+        if (mustRetire()) {
+            pending = new Object();
+            whenDone(pending, peers.retire(retirement.upTo()), retirement::done);
+        } else if (proposes || (isMajority && isInformed() && (term == 0 || isUntold))) {
+            round(proposes ? next : null);
+        }
     }
 
     /** The list that this instance may and should write; null if there is none. */
@@ -349,9 +342,8 @@ public final class Quorum {
             }
             if (term == 0 && highest == own.term() && electorate.isMajority(asked)) {
                 term = highest;
-                lostTerm = 0;
-                wasApart = false;
-                resetAt -= REUNION.toNanos(); // the reunion is over
+                retirement.termBegan();
+                reunion.termBegan();
                 grant();
             }
             if (proposal != null) {
@@ -359,11 +351,6 @@ public final class Quorum {
                 beatNow.run();
             }
         });
-    }
-
-    private void retire() {
-        pending = new Object();
-        whenDone(pending, peers.retire(lostTerm), () -> lostTerm = 0);
     }
 
     /** Runs an action if the stage succeeds, and nothing was lost meanwhile. */
