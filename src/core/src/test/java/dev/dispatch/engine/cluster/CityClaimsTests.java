@@ -15,7 +15,6 @@ import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.TestSettings;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
@@ -37,11 +36,7 @@ class CityClaimsTests {
     void startIsRefusedIfAllOtherCentersAreLostMeanwhile() {
         HazelcastInstance only = factory.newHazelcastInstance(config());
         HazelcastInstance newcomer = factory.newHazelcastInstance(config().setLiteMember(true));
-        DispatchProperties properties = TestSettings.of("dispatch.city=Gotham");
-        CityClaims claims = new CityClaims(
-                whenMapIsAskedFor(newcomer, only::shutdown),
-                new InstanceConfiguration().passwordKey(properties),
-                properties);
+        CityClaims claims = claims(whenMapIsAskedFor(newcomer, only::shutdown), "dispatch.city=Gotham");
 
         assertThatThrownBy(() -> claims.claim())
                 .isInstanceOf(StartRefusedException.class)
@@ -51,15 +46,11 @@ class CityClaimsTests {
     @Test
     void instanceWhoseClaimIsTakenOverDuringItsStartGetsTheNextCity() {
         HazelcastInstance member = factory.newHazelcastInstance(config());
-        UUID other = factory.newHazelcastInstance(config())
-                .getCluster()
-                .getLocalMember()
-                .getUuid();
-        DispatchProperties properties = TestSettings.of();
-        CityClaims claims = new CityClaims(member, new InstanceConfiguration().passwordKey(properties), properties);
+        Claim other = claimOfNewMember();
+        CityClaims claims = claims(member);
 
         LocalInstance self = claims.admit(city -> {
-            member.getMap(CityClaims.MAP).set("Gotham", new Claim(other, "", ""));
+            member.getMap(CityClaims.MAP).set("Gotham", other);
             return mock(call -> switch (call.getMethod().getName()) {
                 case "city" -> city;
                 case "id" -> member.getCluster().getLocalMember().getUuid();
@@ -73,13 +64,9 @@ class CityClaimsTests {
     @Test
     void afterAMergeAnApplicationGivesUpItsCityButACenterDoesNot() {
         HazelcastInstance member = factory.newHazelcastInstance(config());
-        UUID other = factory.newHazelcastInstance(config())
-                .getCluster()
-                .getLocalMember()
-                .getUuid();
-        DispatchProperties properties = TestSettings.of();
-        CityClaims claims = new CityClaims(member, new InstanceConfiguration().passwordKey(properties), properties);
-        member.getMap(CityClaims.MAP).set("Gotham", new Claim(other, "", ""));
+        Claim other = claimOfNewMember();
+        CityClaims claims = claims(member);
+        member.getMap(CityClaims.MAP).set("Gotham", other);
         LocalInstance center = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
         center.extend(() -> "", UnaryOperator.identity());
         LocalInstance application = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
@@ -88,6 +75,21 @@ class CityClaimsTests {
         claims.renew(application);
 
         assertThat(application.city()).isEqualTo("Metropolis");
+    }
+
+    private Claim claimOfNewMember() {
+        return new Claim(
+                factory.newHazelcastInstance(config())
+                        .getCluster()
+                        .getLocalMember()
+                        .getUuid(),
+                "",
+                "");
+    }
+
+    private static CityClaims claims(HazelcastInstance member, String... settings) {
+        DispatchProperties properties = TestSettings.of(settings);
+        return new CityClaims(member, new InstanceConfiguration().passwordKey(properties), properties);
     }
 
     private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {
