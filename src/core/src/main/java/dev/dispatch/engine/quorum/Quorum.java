@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -237,7 +238,12 @@ public final class Quorum {
         } else if (next == null) {
             recordedAt = nanoTime.getAsLong();
         }
-        if (pending == null && nanoTime.getAsLong() - retryAt >= 0 && !peers.isMerging() && together.contains(self)) {
+        if (pending instanceof Round round) {
+            round.remind(nanoTime.getAsLong());
+        } else if (pending == null
+                && nanoTime.getAsLong() - retryAt >= 0
+                && !peers.isMerging()
+                && together.contains(self)) {
             begin(next, isMajority);
         }
         return term == 0 || next != null ? RETRY_MILLIS : IDLE_MILLIS;
@@ -285,7 +291,7 @@ public final class Quorum {
                         || nanoTime.getAsLong() - recordedAt > PATIENCE.toNanos());
         if (mustRetire()) {
             pending = new Object();
-            whenDone(pending, peers.retire(retirement.upTo()), retirement::done);
+            whenDone(pending, peers.retire(retirement.upTo()), retired -> retirement.done());
         } else if (proposes || (isMajority && isInformed() && (term == 0 || isUntold))) {
             round(proposes ? next : null);
         }
@@ -321,18 +327,17 @@ public final class Quorum {
         isUntold = false;
         Stance own = stance(true);
         Set<UUID> asked = new HashSet<>(Set.of(self));
-        List<CompletableFuture<Stance>> answers = new ArrayList<>();
-        Object round = new Object();
-        pending = round;
+        List<UUID> others = new ArrayList<>();
         members.forEach((id, peer) -> {
             boolean counts =
                     (peer.holdsData() || electorate.mayVote(peer.process())) && !electorate.hasResigned(peer.process());
             if (counts && asked.add(peer.process())) {
-                answers.add(peers.ask(id, own).toCompletableFuture());
+                others.add(id);
             }
         });
-        whenDone(round, CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)), () -> {
-            List<Stance> stances = answers.stream().map(CompletableFuture::join).toList();
+        Round round = new Round(peers, others, own, nanoTime.getAsLong());
+        pending = round;
+        whenDone(round, round.answers(), stances -> {
             stances.forEach(this::learn);
             if (!round.equals(pending)
                     || !isReady()
@@ -354,7 +359,7 @@ public final class Quorum {
     }
 
     /** Runs an action if the stage succeeds, and nothing was lost meanwhile. */
-    private void whenDone(Object attempt, CompletionStage<?> stage, Runnable action) {
+    private <T> void whenDone(Object attempt, CompletionStage<T> stage, Consumer<T> action) {
         var unused = stage.whenCompleteAsync(
                 (result, failure) -> {
                     synchronized (this) {
@@ -362,7 +367,7 @@ public final class Quorum {
                         if (failure != null) {
                             log.debug("An instance did not answer; retrying", failure);
                         } else if (attempt.equals(pending)) {
-                            action.run();
+                            action.accept(result);
                         }
                         if (attempt.equals(pending)) {
                             pending = null;

@@ -124,11 +124,7 @@ final class SimulatedQuorum implements Peers {
                         }
                     }
                 }));
-        return answer.orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS).whenComplete((stance, failure) -> {
-            if (failure != null) {
-                world.log("%s misses an answer", instance);
-            }
-        });
+        return answer.orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
