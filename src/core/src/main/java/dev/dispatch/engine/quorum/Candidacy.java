@@ -210,7 +210,7 @@ public final class Candidacy implements Directory, MemberConfigCustomizer {
 
     /** The heartbeat that the oldest member has written must be in this database. A copy of its database has only an earlier one. */
     private void requireSameStore(HazelcastInstance member, Peers peers) {
-        Stance blank = new Stance(heartbeat.self.process(), 0, Voters.NONE, List.of(), false, false, 0);
+        Stance blank = new Stance(heartbeat.self.process(), 0, Voters.NONE, List.of(), Set.of(), false, false, 0);
         AtomicReference<@Nullable Stance> answer = new AtomicReference<>();
         Supplier<Member> oldest =
                 () -> member.getCluster().getMembers().iterator().next();

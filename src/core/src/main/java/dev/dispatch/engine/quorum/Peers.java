@@ -3,6 +3,7 @@ package dev.dispatch.engine.quorum;
 import dev.dispatch.engine.store.InstanceTable.Voters;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
@@ -16,6 +17,7 @@ public interface Peers {
      *
      * @param term the highest that it has proposed or heard of
      * @param proposals the lists that may replace these voters at any time, or have done so
+     * @param counted the processes of its members that vote or hold data
      * @param isReady false while it has rosters to merge or retire
      * @param hasResigned whether it stops, and will never act or be counted again
      * @param seenAt see {@link Roll#seenAt}
@@ -25,6 +27,7 @@ public interface Peers {
             long term,
             Voters voters,
             List<Voters> proposals,
+            Set<UUID> counted,
             boolean isReady,
             boolean hasResigned,
             long seenAt) {}

@@ -5,7 +5,6 @@ import dev.dispatch.engine.quorum.Peers.Peer;
 import dev.dispatch.engine.quorum.Peers.Stance;
 import dev.dispatch.engine.store.InstanceTable.Voters;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -205,9 +205,18 @@ public final class Quorum {
                 highest,
                 electorate.voters(),
                 electorate.proposals(),
+                members.values().stream()
+                        .filter(this::counts)
+                        .map(Peer::process)
+                        .collect(Collectors.toSet()),
                 isTogether && isReady(),
                 electorate.hasResigned(self),
                 roll == null ? 0 : roll.seenAt(self));
+    }
+
+    /** Whether a round needs the answer of a member. */
+    private boolean counts(Peer peer) {
+        return (peer.holdsData() || electorate.mayVote(peer.process())) && !electorate.hasResigned(peer.process());
     }
 
     private boolean isReady() {
@@ -318,7 +327,7 @@ public final class Quorum {
                 : new Voters(electorate.voters().epoch() + 1, wanted);
     }
 
-    /** Asks all that vote or hold data. If they are ready, it confirms a term, and has a proposal written. */
+    /** Asks all members that count. If they are ready, it confirms a term, and has a proposal written. */
     private void round(@Nullable Voters proposal) {
         if (proposal != null) {
             electorate.propose(proposal);
@@ -326,20 +335,23 @@ public final class Quorum {
         highest = Math.max(highest, electorate.voters().epoch() * TERMS_PER_EPOCH);
         isUntold = false;
         Stance own = stance(true);
-        Set<UUID> asked = new HashSet<>(Set.of(self));
-        List<UUID> others = new ArrayList<>();
-        members.forEach((id, peer) -> {
-            boolean counts =
-                    (peer.holdsData() || electorate.mayVote(peer.process())) && !electorate.hasResigned(peer.process());
-            if (counts && asked.add(peer.process())) {
-                others.add(id);
-            }
-        });
+        List<UUID> others = members.entrySet().stream()
+                .filter(member -> counts(member.getValue())
+                        && !member.getValue().process().equals(self))
+                .map(Map.Entry::getKey)
+                .toList();
+        Set<UUID> asked = new HashSet<>(own.counted());
+        asked.add(self);
         Round round = new Round(peers, others, own, nanoTime.getAsLong());
         pending = round;
         whenDone(round, round.answers(), stances -> {
             stances.forEach(this::learn);
+            // An instance that has rejoined meanwhile ends the wait of its companions, but has yet to merge its rosters
+            boolean hasAskedAll = Stream.concat(Stream.of(stance(true)), stances.stream())
+                    .flatMap(stance -> stance.counted().stream())
+                    .allMatch(process -> asked.contains(process) || electorate.hasResigned(process));
             if (!round.equals(pending)
+                    || !hasAskedAll
                     || !isReady()
                     || !stances.stream().allMatch(Stance::isReady)
                     || !electorate.voters().equals(own.voters())) {

@@ -6,6 +6,7 @@ import dev.dispatch.engine.quorum.Peers.Stance;
 import dev.dispatch.engine.store.InstanceTable.Voters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,7 @@ class RoundTests {
     void onlyTheSilentMemberIsAskedAgain() {
         UUID silent = new UUID(0, 1);
         UUID prompt = new UUID(0, 2);
-        Stance stance = new Stance(prompt, 1, Voters.NONE, List.of(), true, false, 0);
+        Stance stance = new Stance(prompt, 1, Voters.NONE, List.of(), Set.of(), true, false, 0);
         List<Object> asked = new ArrayList<>();
         Peers peers = ProxyFactory.getProxy(Peers.class, (MethodInterceptor) call -> {
             asked.add(call.getArguments()[0]);

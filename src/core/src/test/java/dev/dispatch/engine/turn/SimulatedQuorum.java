@@ -90,7 +90,7 @@ final class SimulatedQuorum implements Peers {
     void lost(SimulatedInstance other) {
         if (world.planted == WorkerSimulation.Bug.COUNT_AGAINST_LAST_VIEW
                 && members().size() > 1) {
-            var unused = quorum.answer(new Stance(other.process, 0, Voters.NONE, List.of(), false, true, 0));
+            var unused = quorum.answer(new Stance(other.process, 0, Voters.NONE, List.of(), Set.of(), false, true, 0));
         }
     }
 
