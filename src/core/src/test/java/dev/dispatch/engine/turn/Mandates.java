@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import java.util.Collections;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
@@ -90,10 +91,7 @@ final class Mandates {
         if (!side.hasDatabase) {
             haveLostDatabase.add(side); // a heartbeat can still hang when the database is back
         }
-        if (haveLostDatabase.contains(side)
-                && side.centers.stream()
-                        .allMatch(center ->
-                                world.time.now() - Objects.requireNonNull(center.quorum).beatAt >= SILENCE_MILLIS)) {
+        if (haveLostDatabase.contains(side) && isSilent(side)) {
             silent.add(side);
         }
         for (Side other : world.cluster.sides) {
@@ -109,6 +107,19 @@ final class Mandates {
                 other.partitions.forEach(partition -> world.invariants.goesOnWith(partition));
             }
         }
+    }
+
+    /** Only the heartbeats of its voters matter, if it has any. */
+    private boolean isSilent(Side side) {
+        List<UUID> beating = side.centers.stream()
+                .filter(center -> world.time.now() - Objects.requireNonNull(center.quorum).beatAt < SILENCE_MILLIS)
+                .map(center -> center.process)
+                .toList();
+        if (beating.isEmpty() || beating.size() == side.centers.size()) {
+            return beating.isEmpty();
+        }
+        Set<UUID> voters = world.store.table.voters();
+        return Collections.disjoint(voters, beating) && !Collections.disjoint(voters, side.processes);
     }
 
     void rejoined(Side side, Side into) {
