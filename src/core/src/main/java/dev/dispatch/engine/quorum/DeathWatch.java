@@ -39,12 +39,12 @@ final class DeathWatch {
         silences = Map.of();
     }
 
-    /** The dead among all rows, which were read at this {@code nanoTime}. */
-    Set<UUID> findDead(List<InstanceRow> rows, InstanceRow self, long now) {
+    /** The dead among all rows, which were read at this {@code nanoTime}. A member may only lack the database, so its watch begins with its loss. */
+    Set<UUID> findDead(List<InstanceRow> rows, InstanceRow self, Set<UUID> members, long now) {
         Map<UUID, Silence> next = new HashMap<>();
         Set<UUID> dead = new HashSet<>();
         for (InstanceRow row : rows) {
-            Silence before = silences.get(row.process());
+            Silence before = members.contains(row.process()) ? null : silences.get(row.process());
             Silence silence =
                     before != null && before.seenAt() == row.seenAt() ? before : new Silence(row.seenAt(), now);
             next.put(row.process(), silence);

@@ -50,6 +50,7 @@ public final class Heartbeat {
     private volatile List<String> hosts = List.of();
     private volatile @Nullable InetSocketAddress address;
     private volatile Voters known = Voters.NONE;
+    private volatile Set<UUID> members = Set.of();
 
     /** {@code isRunning} says whether this host has a process with an id. */
     public Heartbeat(Identity self, InstanceTable table, LongPredicate isRunning, LongSupplier nanoTime) {
@@ -87,6 +88,10 @@ public final class Heartbeat {
     /** A database that has lost these voters, as in a failover, gets them back. */
     void remember(Voters latest) {
         known = latest;
+    }
+
+    void see(Set<UUID> processes) {
+        members = processes;
     }
 
     /** Writes a heartbeat and a proposal, and reads all rows. */
@@ -172,7 +177,7 @@ public final class Heartbeat {
                 .filter(row -> row.process().equals(self.process()))
                 .findAny()
                 .orElseThrow(this::rowIsGone);
-        Set<UUID> dead = watch.findDead(all, mine, nanoTime.getAsLong());
+        Set<UUID> dead = watch.findDead(all, mine, members, nanoTime.getAsLong());
         Map<UUID, InstanceRow> rows = new LinkedHashMap<>();
         List<InstanceRow> rivals = new ArrayList<>();
         for (InstanceRow row : all) {

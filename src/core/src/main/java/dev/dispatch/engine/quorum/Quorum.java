@@ -236,7 +236,9 @@ public final class Quorum {
         if (electorate.hasResigned(self)) {
             return IDLE_MILLIS;
         }
-        electorate.retain(members.values().stream().map(Peer::process).collect(Collectors.toSet()));
+        Set<UUID> processes = members.values().stream().map(Peer::process).collect(Collectors.toSet());
+        electorate.retain(processes);
+        heartbeat.see(processes);
         Set<UUID> together = together();
         boolean isMajority = electorate.isMajority(together);
         noteWhetherApart(together, isMajority);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -18,6 +19,7 @@ class DeathWatchTests {
     private static final long ENDED = 2;
 
     private final DeathWatch watch = new DeathWatch(pid -> pid == RUNNING);
+    private final Set<UUID> members = new HashSet<>();
 
     /** Times are in seconds. */
     private static InstanceRow row(String host, long pid, String address, int startedAt, int seenAt) {
@@ -28,7 +30,7 @@ class DeathWatchTests {
     /** Asks an instance at the host "here", which has started after 10 s. */
     private boolean isDead(InstanceRow other, String ownAddress, int now) {
         InstanceRow self = row("here", RUNNING, ownAddress, 10, now);
-        return watch.findDead(List.of(other, self), self, TimeUnit.SECONDS.toNanos(now))
+        return watch.findDead(List.of(other, self), self, members, TimeUnit.SECONDS.toNanos(now))
                 .contains(other.process());
     }
 
@@ -51,6 +53,17 @@ class DeathWatchTests {
         assertThat(isDead(silent, 100)).isFalse();
         assertThat(isDead(silent, deadAt - 1)).isFalse();
         assertThat(isDead(silent, deadAt)).isTrue();
+    }
+
+    @Test
+    void watchOfAMemberBeginsWithItsLoss() {
+        InstanceRow silent = row("there", RUNNING, "10.0.0.2", 0, 1);
+        members.add(silent.process());
+        assertThat(isDead(silent, 100)).isFalse();
+        assertThat(isDead(silent, 200)).isFalse();
+        members.clear();
+        assertThat(isDead(silent, 209)).isFalse();
+        assertThat(isDead(silent, 210)).isTrue();
     }
 
     @Test

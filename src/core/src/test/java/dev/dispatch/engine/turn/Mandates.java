@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn;
 
-import java.util.Collections;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;
 import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
