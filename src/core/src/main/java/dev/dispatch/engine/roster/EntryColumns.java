@@ -18,6 +18,9 @@ final class EntryColumns extends WorkerColumns {
 
     final DeadlineIndex deadlines = new DeadlineIndex(this::dueAt);
 
+    /** The slots whose last change is not listed for the store. */
+    final BitSet unlisted = new BitSet();
+
     private final LongConsumer onDeadline;
     private final BitSet running = new BitSet();
     private long[] numbers = {};
@@ -122,6 +125,7 @@ final class EntryColumns extends WorkerColumns {
     @Override
     protected void copyState(WorkerColumns from, int fromSlot, int slot) {
         set(slot, ((EntryColumns) from).entry(fromSlot));
+        unlisted.set(slot, ((EntryColumns) from).unlisted.get(fromSlot));
     }
 
     @Override
@@ -141,6 +145,7 @@ final class EntryColumns extends WorkerColumns {
         states[slot] = null;
         eventful[slot] = null;
         running.clear(slot);
+        unlisted.clear(slot);
         deadlines.update(slot);
     }
 

@@ -7,6 +7,7 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -306,6 +307,7 @@ public final class WorkerRoster extends Roster {
     /**
      * What a copy has besides its {@link RosterSnapshot}.
      *
+     * @param unlisted a bit for each of the entries; see {@link #listRest}
      * @param orphans the names of terminated workers of which an attempt still runs
      * @param traced the names of workers that have one of the {@code traces}
      * @param processes those that exchange with the roster, with the first token of the latest {@code exchanges}
@@ -313,6 +315,7 @@ public final class WorkerRoster extends Roster {
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
     public record Extras(
             WorkerEntry[] entries,
+            long[] unlisted,
             String[] orphans,
             Attempt[] attempts,
             String[] traced,
@@ -355,6 +358,7 @@ public final class WorkerRoster extends Roster {
         restored.isMerged = extras.isMerged();
         restored.lineage = new Lineage(extras.terms(), extras.isStale());
         restored.workers.loadEntries(extras.entries());
+        restored.workers.unlisted.or(BitSet.valueOf(extras.unlisted()));
         for (int i = 0; i < extras.orphans().length; i++) {
             restored.orphans.put(extras.orphans()[i], extras.attempts()[i]);
         }
@@ -373,6 +377,7 @@ public final class WorkerRoster extends Roster {
     public Extras extras() {
         return new Extras(
                 workers.entries(),
+                workers.unlisted.toLongArray(),
                 orphans.keySet().toArray(String[]::new),
                 orphans.values().toArray(Attempt[]::new),
                 traces.keySet().toArray(String[]::new),
@@ -583,6 +588,14 @@ public final class WorkerRoster extends Roster {
         return isRecorded;
     }
 
+    /** Lists the turns that were left out because of {@link #MERGED_TURNS_MILLIS}, and returns the position after them. */
+    public long listRest() {
+        ChangeLog log = Objects.requireNonNull(changes);
+        workers.unlisted.stream().forEach(slot -> log.add(workers.name[slot], null, workers.size()));
+        workers.unlisted.clear();
+        return log.end();
+    }
+
     /** Estimates the heap for one copy of a worker. */
     public static long bytes(String name, byte[] state) {
         return (long) WORKER_BYTES + name.length() + state.length;
@@ -711,6 +724,7 @@ public final class WorkerRoster extends Roster {
     private void change(int slot, WorkerEntry entry, long nextTurnAt, boolean isToBeSaved) {
         workers.nextTurnAt[slot] = nextTurnAt;
         workers.set(slot, entry.version() == workers.entry(slot).version() ? entry : entry.changedIn(lineage.term()));
+        workers.unlisted.set(slot, !isToBeSaved);
         if (isToBeSaved && changes != null) {
             changes.add(workers.name[slot], null, workers.size());
         }

@@ -39,6 +39,7 @@ public final class ProtocolTypes {
                         (out, handOut) -> out.writeCompact("command", handOut.command())),
                 recordType("dispatch.in-term", WorkerCommand.InTerm.class),
                 recordType("dispatch.retire", WorkerCommand.Retire.class),
+                recordType("dispatch.list-rest", WorkerCommand.ListRest.class),
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
                 recordType("dispatch.receipt", Receipt.class),

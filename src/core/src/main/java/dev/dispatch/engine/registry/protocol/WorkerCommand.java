@@ -44,6 +44,14 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
+    /** See {@link WorkerRoster#listRest}. */
+    record ListRest() implements WorkerCommand<Long> {
+        @Override
+        public Long run(WorkerRoster roster) {
+            return roster.listRest();
+        }
+    }
+
     /** Enlists workers, and answers how many had a free name. */
     record EnlistWorkers(UUID command, WorkerRoster.Results workers, long now) implements WorkerCommand<Integer> {
         @Override
