@@ -35,8 +35,11 @@ public final class StoreLoop {
     private static final long POLL_MILLIS = 5;
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Limit for the last save. A process is usually killed 30 s after the signal to stop. */
+    /** How long a stop waits for the last save after its latest progress. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Later attempts of the last save count as no progress: each may save the same rows, and fail at the next ones. */
+    private static final int MAX_LAST_ATTEMPTS = 10;
 
     private static final Logger log = LoggerFactory.getLogger(StoreLoop.class);
 
@@ -53,6 +56,8 @@ public final class StoreLoop {
     private boolean hasLostRows;
     private boolean isRestoringRows;
     private long checkedAt;
+    private int lastAttempts;
+    private volatile long progressAt;
     private volatile long pauseMillis = PAUSE_MILLIS;
     private volatile boolean isStopping;
     private volatile @Nullable OutboxRelay outbox;
@@ -153,15 +158,18 @@ public final class StoreLoop {
     }
 
     /**
-     * Saves the rest, and ends the thread.
+     * Saves the rest, and ends the thread. Gives up after 15 s without progress; if the table replays turns, after 15 s in all.
      *
      * @param othersStay whether another instance is known to keep what is not saved in time
      */
     public void stop(BooleanSupplier othersStay) {
+        progressAt = nanoTime.getAsLong();
         isStopping = true;
         LockSupport.unpark(thread);
         try {
-            thread.join(FLUSH_TIMEOUT.toMillis());
+            while (thread.isAlive() && nanoTime.getAsLong() - progressAt < FLUSH_TIMEOUT.toNanos()) {
+                thread.join(STANDBY_MILLIS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -204,15 +212,16 @@ public final class StoreLoop {
      */
     public long step(boolean isLast) {
         try {
-
             isSuspect |= isLast; // somebody may have deleted the file just before
             if (!table.acquire()) {
                 return standBy(isLast);
             }
+            lastAttempts += isLast ? 1 : 0;
             long pause = loadAndSave(isLast);
             boolean hasMore = pause == 0;
-            if (isLast && !hasMore && !table.replaysTurns()) {
+            if (isLast && !table.replaysTurns()) {
                 rosters.saveRest();
+                hasMore = false;
             }
             status.succeeded();
             recordProgress();
@@ -319,6 +328,10 @@ public final class StoreLoop {
     }
 
     private void recordProgress() {
-        status.keptUp(nanoTime.getAsLong());
+        long now = nanoTime.getAsLong();
+        status.keptUp(now);
+        if (!table.replaysTurns() && lastAttempts <= MAX_LAST_ATTEMPTS) {
+            progressAt = now;
+        }
     }
 }

@@ -1,10 +1,14 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerOrder;
+import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.Terms;
 import java.time.InstantSource;
@@ -45,6 +49,9 @@ final class StoredRosters {
 
     /** Bounds the memory if the store rejects the ends of all workers. */
     private static final int MAX_REJECTED_ENDS = 100_000;
+
+    private static final RosterQuery.SelectWorkers FIRST_WORKER =
+            new RosterQuery.SelectWorkers(new WorkerQuery("", WorkerOrder.NAME, false, null), 1);
 
     private static final Logger log = LoggerFactory.getLogger(StoredRosters.class);
 
@@ -159,17 +166,17 @@ final class StoredRosters {
         return isLost;
     }
 
-    /** Looks into one roster at each call, as a copy can be large. */
+    /** Looks into one roster at each call. */
     private @Nullable Row findSaved(Set<RosterId> loaded) {
         candidates.retainAll(loaded);
         if (candidates.isEmpty()) {
             candidates.addAll(loaded);
         }
         RosterId id = candidates.removeFirst();
-        Roster roster = rosters(id.kind()).copy(id.key());
-        return roster == null || roster.size() == 0
+        Roster.Slice first = submit(Set.of(id), FIRST_WORKER).get(id);
+        return first == null || first.workers().isEmpty()
                 ? null
-                : table.find(id, roster.living().get(0).name())
+                : table.find(id, first.workers().get(0).name())
                         .map(worker -> new Row(id, worker))
                         .orElse(null);
     }
@@ -231,7 +238,13 @@ final class StoredRosters {
      * time may have saved their rest already.
      */
     void saveRest() {
-        saveCopies(own(), true);
+        Map<RosterId, Long> ends = submit(own(), new WorkerCommand.ListRest());
+        Map<RosterId, UnsavedChanges> behind = findUnsaved(ends.keySet(), 0);
+        while (saveNext(behind, () -> false)) {
+            behind = findUnsaved(behind.keySet(), 0);
+            // Callers at other instances may add changes without end
+            behind.entrySet().removeIf(each -> each.getValue().from() >= ends.getOrDefault(each.getKey(), 0L));
+        }
         Map<RosterId, UnsavedChanges> reported = findUnsaved(ids(Rosters::all), 0);
         for (List<RosterId> batch : batches(reported)) {
             write(findUnsaved(batch, Integer.MAX_VALUE));
@@ -268,7 +281,7 @@ final class StoredRosters {
         return batches;
     }
 
-    /** Saves all that the store may lack of rosters, also turns that they do not list. */
+    /** Saves rosters whole. */
     private void saveCopies(Set<RosterId> ids, boolean areOwn) {
         Iterator<RosterId> rest = new TreeSet<>(ids).iterator();
         while (rest.hasNext()) {
@@ -278,7 +291,7 @@ final class StoredRosters {
                 RosterId id = rest.next();
                 Roster roster = rosters(id.kind()).copy(id.key());
                 if (roster != null && !roster.isStale()) {
-                    UnsavedChanges changes = withUnlisted(roster, stale.contains(id), now);
+                    UnsavedChanges changes = withUnlisted(roster, stale.contains(id));
                     batch.put(id, changes);
                     rows += changes.workers().size();
                 }
@@ -294,12 +307,9 @@ final class StoredRosters {
     }
 
     /** All changes of a roster, after the living workers that the store may lack. */
-    private static UnsavedChanges withUnlisted(Roster roster, boolean isStale, long now) {
+    private static UnsavedChanges withUnlisted(Roster roster, boolean isStale) {
         UnsavedChanges listed = roster.unsaved(Integer.MAX_VALUE);
-        Stream<WorkerSnapshot> unlisted = roster.living().stream()
-                .filter(worker -> isStale
-                        || listed.incomplete()
-                        || worker.nextTurnAt() <= now + 2 * WorkerRoster.MERGED_TURNS_MILLIS);
+        Stream<WorkerSnapshot> unlisted = isStale || listed.incomplete() ? roster.living().stream() : Stream.empty();
         return listed.with(Stream.concat(unlisted, listed.workers().stream()).toList(), listed.receipts());
     }
 
@@ -371,6 +381,14 @@ final class StoredRosters {
 
     private CompletionStage<Boolean> markSaved(RosterId id, long position, boolean all) {
         return rosters(id.kind()).markSaved(id.key(), position, all).thenApply(Boolean.TRUE::equals);
+    }
+
+    /** Rosters that are not loaded have no answer. */
+    private <R> Map<RosterId, R> submit(Set<RosterId> ids, RosterCommand<R> command) {
+        Map<RosterId, Integer> keys = ids.stream().collect(Collectors.toMap(id -> id, RosterId::key));
+        Map<RosterId, R> answers = askAll(keys, (id, key) -> rosters(id.kind()).submit(key, command));
+        answers.values().removeIf(Objects::isNull);
+        return answers;
     }
 
     /** Sends all questions before it waits for the first answer. */

@@ -13,11 +13,14 @@ import static org.mockito.Mockito.withSettings;
 
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -35,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -62,9 +66,11 @@ class WorkerStoreTests {
     private final AtomicInteger connections = new AtomicInteger();
 
     private final AtomicInteger questionsForBackups = new AtomicInteger();
+    private final AtomicInteger tokens = new AtomicInteger();
     private final JdbcTemplate sql;
     private final WorkerTable table;
     private final WorkerStore store;
+    private volatile Runnable onConnection = () -> {};
     private volatile CompletableFuture<Boolean> isConnected = completedFuture(true);
     private volatile CompletableFuture<Boolean> backupsAnswer = completedFuture(true);
 
@@ -76,6 +82,7 @@ class WorkerStoreTests {
             @Override
             public Connection getConnection() throws SQLException {
                 connections.incrementAndGet();
+                onConnection.run();
                 if (!isConnected.join()) {
                     throw new SQLException("Connection refused");
                 }
@@ -111,6 +118,13 @@ class WorkerStoreTests {
         when(rosters.load(anyInt(), any()))
                 .then(call -> completedFuture(
                         cluster.putIfAbsent(new RosterId(kind, call.getArgument(0)), call.getArgument(1)) == null));
+        when(rosters.submit(anyInt(), any())).then(call -> {
+            Roster roster = cluster.get(new RosterId(kind, call.getArgument(0)));
+            return completedFuture(
+                    roster == null
+                            ? null
+                            : call.<RosterCommand<?>>getArgument(1).run(roster));
+        });
         when(rosters.findUnsaved(any(), anyInt())).then(call -> {
             Set<Integer> keys = call.getArgument(0);
             Map<Integer, Roster.UnsavedChanges> answers = new HashMap<>();
@@ -134,17 +148,38 @@ class WorkerStoreTests {
         return (WorkerRoster) cluster.computeIfAbsent(id, missing -> {
             WorkerRoster roster = WorkerRoster.stored(1);
             UUID home = OWN.contains(id.key()) ? HERE : new UUID(0, 2);
-            WorkerRoster.Request request = new WorkerRoster.Request(Set.of(home), false, 0, false, false);
-            roster.exchange(new WorkerRoster.Exchange(
-                    new Placement(home, "Gotham", Instant.EPOCH),
-                    home,
-                    request,
-                    1,
-                    WorkerRoster.Results.of(List.of()),
-                    new long[0],
-                    0));
+            exchange(roster, home, 0, List.of());
             return roster;
         });
+    }
+
+    private List<WorkerSnapshot> exchange(
+            WorkerRoster roster, UUID home, int limit, List<WorkerRoster.Result> results) {
+        return roster.exchange(new WorkerRoster.Exchange(
+                        new Placement(home, "Gotham", Instant.EPOCH),
+                        home,
+                        new WorkerRoster.Request(Set.of(home), false, limit, false, false),
+                        tokens.getAndAdd(limit + 1),
+                        WorkerRoster.Results.of(results),
+                        new long[0],
+                        0))
+                .due();
+    }
+
+    /** Lets so many workers take a turn that the roster does not list. */
+    private void takeTurns(RosterId id, int count) {
+        List<WorkerRoster.Result> results = exchange(roster(id), HERE, count, List.of()).stream()
+                .map(worker -> new WorkerRoster.Result(
+                        worker.name(),
+                        Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token(),
+                        new byte[] {'2'},
+                        Deadline.chosen(0, 1),
+                        "",
+                        WorkerRoster.Outcome.COMPLETED,
+                        0))
+                .toList();
+        exchange(roster(id), HERE, 0, results);
+        assertThat(roster(id).unsaved(0).waiting()).isZero();
     }
 
     private void enlist(RosterId id, String prefix, int count) {
@@ -199,17 +234,86 @@ class WorkerStoreTests {
     }
 
     @Test
-    void unlistedTurnsOfAllRostersAreSavedTogetherAtTheEnd() {
+    void onlyUnlistedTurnsAreSavedAtTheEndAndTogether() {
         StoredRosters rosters = rosters();
-        rosters.own().forEach(id -> enlist(id, "w", 1));
+        rosters.own().forEach(id -> enlist(id, "w", 2));
         saveNext(rosters);
+        rosters.own().forEach(id -> takeTurns(id, 1));
         sql.update("DELETE FROM dispatch_workers");
         connections.set(0);
 
         rosters.saveRest();
 
         assertThat(connections).hasValue(1);
-        assertThat(living()).isEqualTo(7 * 53);
+        assertThat(sql.queryForList("SELECT state FROM dispatch_workers", String.class))
+                .hasSize(7 * 53)
+                .containsOnly("2");
+    }
+
+    @Test
+    void unlistedTurnIsSavedAfterItsWorkerAndItsRosterHaveMoved() {
+        StoredRosters rosters = rosters();
+        enlist(FIRST, "w", 2);
+        saveNext(rosters);
+        takeTurns(FIRST, 2);
+        terminate(FIRST, "w0");
+        enlist(FIRST, "new", 1);
+        saveNext(rosters);
+        cluster.put(
+                FIRST, WorkerRoster.of(roster(FIRST).snapshot(), roster(FIRST).extras()));
+        sql.update("DELETE FROM dispatch_workers");
+
+        rosters.saveRest();
+
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class))
+                .containsExactly("w1");
+    }
+
+    /** Each batch takes 10 s by the clock of the loop, and waits until the stop has read that clock. */
+    @Test
+    void stopWaitsForAsLongAsTheLastSaveMakesProgress() {
+        enlist(FIRST, "w", 15_000);
+        StoredRosters earlier = rosters();
+        await().until(() -> !saveNext(earlier));
+        takeTurns(FIRST, 15_000);
+        AtomicLong nanos = new AtomicLong();
+        AtomicLong seen = new AtomicLong();
+        Thread stopping = Thread.currentThread();
+        StoreLoop loop = new StoreLoop(table, status, failures::add, InstantSource.system(), () -> {
+            long now = nanos.get();
+            seen.updateAndGet(before -> Thread.currentThread().equals(stopping) ? now : before);
+            return now;
+        });
+        onConnection = () -> {
+            if (roster(FIRST).unsaved(0).waiting() > 0) {
+                long now = nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+                await().until(() -> seen.get() == now);
+            }
+        };
+        loop.serve(kinds(), false);
+        loop.start();
+
+        loop.stop(() -> false);
+
+        assertThat(Duration.ofNanos(nanos.get())).hasSeconds(30);
+        assertThat(sql.queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
+                .containsExactly("2");
+    }
+
+    @Test
+    void lastSaveEndsWhileOthersGoOnEnlisting() {
+        StoredRosters rosters = rosters();
+        enlist(FIRST, "w", 6_000);
+        onConnection = () -> {
+            assertThat(connections).hasValueLessThan(10);
+            enlist(FIRST, "late " + connections + " ", 6_000);
+        };
+
+        rosters.saveRest();
+
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers WHERE name LIKE 'w%'", String.class))
+                .hasSize(6_000);
+        onConnection = () -> {};
     }
 
     @Test
