@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The rosters of a kind, for callers that wait: those of the cluster, or that of a unit test. */
@@ -106,18 +107,18 @@ public interface RosterAccess {
         return parts;
     }
 
-    /** All workers of a roster, read page by page. */
+    /**
+     * The workers of a roster, read page by page in the order of their names. Lists the names first, so it returns no worker twice, and
+     * each one that lives throughout.
+     */
     default Stream<List<WorkerSnapshot>> pages(int key) {
-        WorkerQuery all = new WorkerQuery("", WorkerOrder.NAME, false, null);
-        return Stream.iterate(
-                page(key, all),
-                page -> !page.isEmpty(),
-                page -> page.size() < PAGE_SIZE ? List.of() : page(key, all.startingAfter(page.get(page.size() - 1))));
-    }
-
-    private List<WorkerSnapshot> page(int key, WorkerQuery query) {
-        Roster.Slice page = query(Set.of(key), new RosterQuery.SelectWorkers(query, PAGE_SIZE))
-                .get(key);
-        return page == null ? List.of() : page.workers();
+        RosterQuery.Names all = query(Set.of(key), new RosterQuery.ListNames()).get(key);
+        List<String> names = all == null
+                ? List.of()
+                : all.names().stream().sorted(WorkerOrder.BY_NAME).toList();
+        return IntStream.iterate(0, from -> from < names.size(), from -> from + PAGE_SIZE)
+                .mapToObj(from -> names.subList(from, Math.min(from + PAGE_SIZE, names.size())))
+                .flatMap(page -> query(Set.of(key), new RosterQuery.FindWorkers(page)).values().stream())
+                .map(Roster.Slice::workers);
     }
 }

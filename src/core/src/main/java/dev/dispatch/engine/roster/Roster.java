@@ -153,6 +153,11 @@ public abstract class Roster {
         return true;
     }
 
+    /** The names of all living workers. */
+    public List<String> names() {
+        return Arrays.asList(Arrays.copyOf(workers.name, workers.size()));
+    }
+
     /** All living workers as the store keeps them. */
     public List<WorkerSnapshot> living() {
         return IntStream.range(0, workers.size()).mapToObj(workers::saved).toList();

@@ -11,7 +11,8 @@ public record WorkerOrder(String field) {
     public static final WorkerOrder CENTER = new WorkerOrder("center");
     private static final String TURNS = "turns";
     private static final String NEXT_TURN = "nextTurnAt";
-    static final Comparator<String> BY_NAME = String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
+    public static final Comparator<String> BY_NAME =
+            String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
 
     /** The fields by which workers with these keys can be sorted. */
     public static List<String> fields(SortKeys<?> keys) {

@@ -53,6 +53,9 @@ public final class ProtocolTypes {
                 recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
                 recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),
+                recordType("dispatch.list-names", RosterQuery.ListNames.class),
+                recordType("dispatch.names", RosterQuery.Names.class),
+                recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),
                 recordType("dispatch.worker-count", WorkerRoster.Count.class),
                 recordType("dispatch.turn-request", WorkerRoster.Request.class),
                 recordType("dispatch.steer-workers", WorkerCommand.SteerWorkers.class));

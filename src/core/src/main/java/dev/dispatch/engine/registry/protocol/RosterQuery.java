@@ -6,6 +6,9 @@ import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerLookup;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 
 /** A command that changes nothing, so that only the owner of a roster executes it. */
@@ -31,6 +34,26 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
         @Override
         public WorkerLookup run(Roster roster) {
             return roster.lookUp(name);
+        }
+    }
+
+    /** Asks for the names of all living workers. Only applications know this query. */
+    record ListNames() implements RosterQuery<Names> {
+        @Override
+        public Names run(Roster roster) {
+            return new Names(roster.names());
+        }
+    }
+
+    record Names(List<String> names) {}
+
+    /** Asks for the living workers among some names. Only applications know this query. */
+    record FindWorkers(List<String> names) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            List<WorkerSnapshot> found =
+                    names.stream().map(roster::find).filter(Objects::nonNull).toList();
+            return new Roster.Slice(found.size(), 0, found);
         }
     }
 
