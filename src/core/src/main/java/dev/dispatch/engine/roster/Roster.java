@@ -9,8 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,10 +87,15 @@ public abstract class Roster {
         }
     }
 
+    /** A roster whose tombstones have names and turns. */
     protected Roster(WorkerColumns workers) {
+        this(workers, Tombstones.Named::new);
+    }
+
+    Roster(WorkerColumns workers, Function<Tombstone.Cause, Tombstones> newTombstones) {
         this.workers = workers;
         for (Tombstone.Cause cause : Tombstone.Cause.values()) {
-            tombstones.put(cause, new Tombstones(cause));
+            tombstones.put(cause, newTombstones.apply(cause));
         }
     }
 
@@ -119,9 +126,13 @@ public abstract class Roster {
         if (worker.lives()) {
             workers.add(worker, epoch());
         } else {
-            tombstones(Objects.requireNonNullElse(worker.cause(), Tombstone.Cause.TERMINATED))
-                    .add(worker);
+            bury(worker);
         }
+    }
+
+    private void bury(WorkerSnapshot ended) {
+        Tombstone.Cause cause = Objects.requireNonNullElse(ended.cause(), Tombstone.Cause.TERMINATED);
+        tombstones(cause).put(ended.name(), new Tombstone(cause, ended.endedAt(), ended.enlistedAt(), ended.turns()));
     }
 
     /** The changes that are not saved in the store yet, at most {@code limit} of them; none without a store. */
@@ -213,7 +224,13 @@ public abstract class Roster {
         return latest;
     }
 
-    Tombstones tombstones(Tombstone.Cause cause) {
+    /** The heap for tombstones and the answers to commands. */
+    long rememberedBytes() {
+        return processed.bytes()
+                + tombstones.values().stream().mapToLong(Tombstones::bytes).sum();
+    }
+
+    private Tombstones tombstones(Tombstone.Cause cause) {
         return Objects.requireNonNull(tombstones.get(cause));
     }
 
@@ -275,7 +292,7 @@ public abstract class Roster {
         if (changes != null) {
             changes.add(ended.name(), ended, workers.size());
         }
-        tombstones(cause).add(ended);
+        bury(ended);
         workers.remove(slot);
     }
 
@@ -349,12 +366,14 @@ public abstract class Roster {
         return this;
     }
 
-    /** Removes all traces of some names, before a merge. */
-    protected void forget(Predicate<String> names) {
+    /** Removes all traces of some names before a merge with another roster. Each of the names must live in one of the two. */
+    protected void forget(Predicate<String> names, Roster other) {
         if (changes != null) {
             changes.forget(names);
         }
-        tombstones.values().forEach(each -> each.entries.keySet().removeIf(names));
+        Stream.concat(names().stream(), other.names().stream())
+                .filter(name -> tombstone(name) != null && names.test(name))
+                .forEach(name -> tombstones.values().forEach(each -> each.remove(name)));
         for (int slot = workers.size() - 1; slot >= 0; slot--) {
             if (names.test(workers.name[slot])) {
                 workers.remove(slot);
@@ -404,6 +423,7 @@ public abstract class Roster {
 
     public RosterSnapshot snapshot() {
         int size = workers.size();
+        List<PackedTable.Row> answers = processed.rows();
         return new RosterSnapshot(
                 epoch(),
                 placements(),
@@ -413,9 +433,9 @@ public abstract class Roster {
                 Arrays.copyOf(workers.nextTurnAt, size),
                 Arrays.copyOf(workers.enlistedAt, size),
                 tombstoneColumns(Tombstone.Cause.TERMINATED),
-                processed.ids(),
-                processed.times(),
-                processed.values(),
+                answers.stream().map(row -> new UUID(row.high(), row.low())).toList(),
+                answers.stream().mapToLong(PackedTable.Row::at).toArray(),
+                answers.stream().mapToInt(row -> (int) row.value()).toArray(),
                 changes == null ? null : changes.columns());
     }
 

@@ -44,7 +44,7 @@ public final class WorkerRoster extends Roster {
     /** Of the turns that a worker takes within this time, the store gets only the last one. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
-    /** The heap for one copy of a worker without its name and state, and for a tombstone, a trace or the answer to a command. */
+    /** The heap for one copy of a worker without its name and state, and for a trace or a failure. */
     private static final int WORKER_BYTES = 170;
 
     private static final int ENTRY_BYTES = 150;
@@ -338,7 +338,7 @@ public final class WorkerRoster extends Roster {
     }
 
     private WorkerRoster(Home home, EntryColumns workers) {
-        super(workers);
+        super(workers, Tombstones.Hashed::new);
         this.home = home;
         this.workers = workers;
     }
@@ -470,7 +470,7 @@ public final class WorkerRoster extends Roster {
                     : later.workers.entry(slot).term() > lineage.term();
         };
         WorkerRoster news = of(snapshot(), extras());
-        news.forget(isOutdated);
+        news.forget(isOutdated, later);
         news.receipts.keySet().removeIf(row -> isOutdated.test(row.name()));
         return news;
     }
@@ -604,8 +604,7 @@ public final class WorkerRoster extends Roster {
     public Count count() {
         long failing = 0;
         long paused = 0;
-        long bytes = (long) ENTRY_BYTES
-                * (tombstones(Tombstone.Cause.TERMINATED).entries.size() + processed.entries.size() + traces.size());
+        long bytes = rememberedBytes() + (long) ENTRY_BYTES * traces.size();
         for (int slot = 0; slot < workers.size(); slot++) {
             WorkerEntry entry = workers.entry(slot);
             failing += entry.isFailing() ? 1 : 0;

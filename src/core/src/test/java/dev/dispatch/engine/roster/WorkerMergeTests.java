@@ -6,8 +6,11 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster.Result;
 import dev.dispatch.engine.roster.WorkerRoster.Results;
 import dev.dispatch.engine.roster.WorkerRoster.Steering;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Merges of workers whose turns run once give the same roster at each replica. */
@@ -93,6 +96,55 @@ class WorkerMergeTests {
         assertThat(adaInBothOrders(loadedIn(2), steered(loadedIn(1), Steering.PAUSE, NOW + 1)))
                 .containsOnly("paused");
         assertThat(adaInBothOrders(loadedIn(2), terminated(loadedIn(1)))).containsOnly("gone");
+    }
+
+    private static WorkerRoster copy(WorkerRoster roster) {
+        return WorkerRoster.of(roster.snapshot(), roster.extras());
+    }
+
+    private static void enlist(WorkerRoster roster, Stream<String> names, long now) {
+        List<Result> workers = names.map(name -> Result.ofNew(name, new byte[] {1}, Deadline.planned(now, 1)))
+                .toList();
+        roster.enlist(UUID.randomUUID(), Results.of(workers), now);
+    }
+
+    private static Stream<String> names(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(number -> prefix + number);
+    }
+
+    @Test
+    void latestEndsOfAFullRosterRemoveTheirWorkersAndNoOthers() {
+        long now = Instant.parse("2027-03-01T00:00:00.001Z").toEpochMilli();
+        WorkerRoster side = new WorkerRoster();
+        enlist(side, names("old ", 40_000), now);
+        side.terminate(UUID.randomUUID(), WorkerSelection.matching("old"), now);
+        enlist(side, Stream.concat(names("ends ", 32_768), names("stays ", 1_000)), now);
+        WorkerRoster other = copy(side);
+        side.terminate(UUID.randomUUID(), WorkerSelection.matching("ends"), now + 120_001);
+
+        assertThat(Roster.merge(other, copy(side)).names()).hasSize(1_000).allMatch(name -> name.startsWith("stays"));
+        assertThat(side.rememberedBytes()).isLessThanOrEqualTo(65_536 * 18 + 4 * 27); // with four commands
+    }
+
+    @Test
+    void namesakeThatEnlistsAfterAnEndSurvivesAMerge() {
+        WorkerRoster again = copy(withoutAda());
+        enlist(again, Stream.of("Ada"), NOW - 1); // by a clock that is behind
+
+        assertThat(adaInBothOrders(again, withoutAda())).containsOnly("running");
+    }
+
+    @Test
+    void tombstoneStaysForAnHourAndAtMostThreeMinutesMore() {
+        WorkerRoster side = withoutAda();
+        enlist(side, Stream.of("Bob"), NOW + 1_800_000);
+        side.terminate(UUID.randomUUID(), WorkerSelection.matching("Bob"), NOW + 3_600_000);
+        assertThat(adaInBothOrders(side, withAda())).containsOnly("gone");
+
+        enlist(side, Stream.of("Eve"), NOW + 3_780_000);
+
+        assertThat(side.lookUp("Ada")).isEqualTo(WorkerLookup.UNKNOWN);
+        assertThat(side.lookUp("Bob").tombstone()).returns(NOW + 1_800_000, Tombstone::enlistedAt);
     }
 
     @Test

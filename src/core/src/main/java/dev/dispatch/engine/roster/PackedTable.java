@@ -1,0 +1,219 @@
+package dev.dispatch.engine.roster;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a roster remembers for some time: a hash table of numbers, packed into 256 arrays of bytes without spare room. Keys must be spread
+ * evenly. What the table keeps depends only on its rows, not on their order, so a copy behaves like its original.
+ */
+class PackedTable {
+    /** Rows expire in so many steps within their retention, because each step reads the whole table. */
+    private static final int EXPIRY_STEPS = 30;
+
+    private static final Comparator<Row> BY_AGE =
+            Comparator.comparingLong(Row::at).thenComparingLong(Row::high).thenComparingLong(Row::low);
+
+    private static final Comparator<Row> BY_VALUE =
+            Comparator.comparingLong(Row::value).thenComparingLong(Row::at);
+
+    /**
+     * {@code high} and {@code low} are the key, whose last byte selects the bucket.
+     *
+     * @param at in epoch milliseconds
+     */
+    record Row(long high, long low, long at, long value) {}
+
+    /**
+     * The bytes of a row besides the eight of {@code high}, and how long it stays. Numbers have a sign.
+     *
+     * @param lowBytes without the last one; with 0, {@code low} is from 0 to 255
+     * @param unitMillis times are rounded up to it
+     * @param bucketRows a full bucket drops its oldest row
+     */
+    record Layout(int lowBytes, int timeBytes, long unitMillis, int valueBytes, long retentionMillis, int bucketRows) {}
+
+    private final Layout layout;
+    private final int width;
+    private final Map<Byte, byte[]> buckets = new TreeMap<>();
+    private int size;
+
+    /** No row is older. */
+    private long oldestAt = Long.MAX_VALUE;
+
+    /** No row is later. */
+    private long latestAt = Long.MIN_VALUE;
+
+    /** Whether the last row of that time may be gone. */
+    private boolean isLatestRemoved;
+
+    PackedTable(Layout layout) {
+        this.layout = layout;
+        this.width = Long.BYTES + layout.lowBytes() + layout.timeBytes() + layout.valueBytes();
+    }
+
+    /** The heap for the rows. */
+    long bytes() {
+        return (long) size * width;
+    }
+
+    @Nullable
+    Row find(long high, long low) {
+        byte[] bucket = buckets.get((byte) low);
+        int offset = bucket == null ? -1 : offset(bucket, high, low);
+        return bucket == null || offset < 0 ? null : read(bucket, offset, (byte) low);
+    }
+
+    /** Adds a row, or replaces that of its key. */
+    void put(Row row) {
+        remove(row.high(), row.low());
+        byte key = (byte) row.low();
+        byte[] before = buckets.getOrDefault(key, new byte[0]);
+        byte[] bucket = Arrays.copyOf(before, before.length + width);
+        long units = -Math.floorDiv(-row.at(), layout.unitMillis());
+        int offset = write(bucket, before.length, Long.BYTES, row.high());
+        offset = write(bucket, offset, layout.lowBytes(), row.low() >> Byte.SIZE);
+        offset = write(bucket, offset, layout.timeBytes(), units);
+        write(bucket, offset, layout.valueBytes(), row.value());
+        buckets.put(key, bucket);
+        size++;
+        long at = units * layout.unitMillis();
+        isLatestRemoved &= at < latestAt;
+        latestAt = Math.max(latestAt, at);
+        oldestAt = Math.min(oldestAt, at);
+        if (bucket.length / width > layout.bucketRows()) {
+            Row oldest = Collections.min(rows(key, bucket), BY_AGE);
+            remove(oldest.high(), oldest.low());
+        }
+    }
+
+    void remove(long high, long low) {
+        byte[] bucket = buckets.get((byte) low);
+        int offset = bucket == null ? -1 : offset(bucket, high, low);
+        if (bucket != null && offset >= 0) {
+            isLatestRemoved |= time(bucket, offset) == latestAt;
+            byte[] rest = Arrays.copyOf(bucket, bucket.length - width);
+            System.arraycopy(bucket, offset + width, rest, offset, rest.length - offset);
+            buckets.put((byte) low, rest);
+            size--;
+        }
+    }
+
+    /** Adds the rows of another replica. Of two rows with one key, the higher value stays, and then the later time. */
+    void addAll(PackedTable other) {
+        for (Row row : other.rows()) {
+            Row own = find(row.high(), row.low());
+            if (own == null || BY_VALUE.compare(own, row) < 0) {
+                put(row);
+            }
+        }
+    }
+
+    /** Drops rows whose time is over, each up to a thirtieth of its retention late. Cheap between two steps. */
+    void expire(long now) {
+        long step = layout.retentionMillis() / EXPIRY_STEPS;
+        long over = now - layout.retentionMillis();
+        long limit = latestAt() < over ? over : Math.floorDiv(over, step) * step;
+        if (oldestAt < limit) {
+            buckets.replaceAll((key, bucket) -> since(limit, bucket));
+            buckets.values().removeIf(bucket -> bucket.length == 0);
+            size = buckets.values().stream()
+                    .mapToInt(bucket -> bucket.length / width)
+                    .sum();
+            oldestAt = size == 0 ? Long.MAX_VALUE : limit;
+            latestAt = size == 0 ? Long.MIN_VALUE : latestAt;
+        }
+    }
+
+    private byte[] since(long limit, byte[] bucket) {
+        int length = 0;
+        for (int offset = 0; offset < bucket.length; offset += width) {
+            if (time(bucket, offset) >= limit) {
+                System.arraycopy(bucket, offset, bucket, length, width);
+                length += width;
+            }
+        }
+        return length == bucket.length ? bucket : Arrays.copyOf(bucket, length);
+    }
+
+    /** When all rows can be dropped, in epoch milliseconds; {@link Roster#NEVER} if there are none. */
+    long lastExpiry() {
+        return size == 0 ? Roster.NEVER : latestAt() + layout.retentionMillis() + 1;
+    }
+
+    private long latestAt() {
+        if (isLatestRemoved) {
+            latestAt = Long.MIN_VALUE;
+            buckets.values().forEach(bucket -> {
+                for (int offset = 0; offset < bucket.length; offset += width) {
+                    latestAt = Math.max(latestAt, time(bucket, offset));
+                }
+            });
+            isLatestRemoved = false;
+        }
+        return latestAt;
+    }
+
+    /** All rows, the oldest first. */
+    List<Row> rows() {
+        List<Row> rows = new ArrayList<>(size);
+        buckets.forEach((key, bucket) -> rows.addAll(rows(key, bucket)));
+        rows.sort(BY_AGE);
+        return rows;
+    }
+
+    private List<Row> rows(byte key, byte[] bucket) {
+        List<Row> rows = new ArrayList<>();
+        for (int offset = 0; offset < bucket.length; offset += width) {
+            rows.add(read(bucket, offset, key));
+        }
+        return rows;
+    }
+
+    /** Where the row of a key begins; -1 if there is none. */
+    private int offset(byte[] bucket, long high, long low) {
+        ByteBuffer bytes = ByteBuffer.wrap(bucket);
+        for (int offset = 0; offset < bucket.length; offset += width) {
+            if (bytes.getLong(offset) == high
+                    && number(bucket, offset + Long.BYTES, layout.lowBytes()) == low >> Byte.SIZE) {
+                return offset;
+            }
+        }
+        return -1;
+    }
+
+    private Row read(byte[] bucket, int offset, byte key) {
+        return new Row(
+                number(bucket, offset, Long.BYTES),
+                (number(bucket, offset + Long.BYTES, layout.lowBytes()) << Byte.SIZE) | Byte.toUnsignedLong(key),
+                time(bucket, offset),
+                number(bucket, offset + width - layout.valueBytes(), layout.valueBytes()));
+    }
+
+    private long time(byte[] bucket, int offset) {
+        return number(bucket, offset + Long.BYTES + layout.lowBytes(), layout.timeBytes()) * layout.unitMillis();
+    }
+
+    private static long number(byte[] bucket, int offset, int length) {
+        long number = length == 0 ? 0 : bucket[offset];
+        for (int place = 1; place < length; place++) {
+            number = (number << Byte.SIZE) | Byte.toUnsignedLong(bucket[offset + place]);
+        }
+        return number;
+    }
+
+    /** Returns the offset after the number. */
+    private static int write(byte[] bucket, int offset, int length, long number) {
+        for (int place = 0; place < length; place++) {
+            bucket[offset + place] = (byte) (number >> (Byte.SIZE * (length - 1 - place)));
+        }
+        return offset + length;
+    }
+}
