@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,6 +29,10 @@ final class ChangeLog {
     private record Change(String name, @Nullable WorkerSnapshot end) {}
 
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
+
+    /** How many changes each name has; null until somebody asks, and when none are left. */
+    private @Nullable Map<String, Integer> counts;
+
     /** Positions before it belong to an earlier log of the same workers. */
     private long first;
 
@@ -50,10 +55,14 @@ final class ChangeLog {
         if (changes.size() >= CAPACITY + workers) {
             end += changes.size();
             changes.clear();
+            counts = null;
             missingUntil = end;
             overflowed = true;
         }
         changes.add(new Change(name, ended));
+        if (counts != null) {
+            counts.merge(name, 1, Integer::sum);
+        }
         end++;
     }
 
@@ -83,19 +92,25 @@ final class ChangeLog {
 
     /** Tells whether the store may lack a change of the worker with a name. */
     Predicate<String> unsaved() {
-        return missingUntil > 0
-                ? name -> true
-                : changes.stream().map(Change::name).collect(Collectors.toSet())::contains;
+        return missingUntil > 0 ? name -> true : this::lists;
     }
 
     /** The names whose changes are listed; all if some were dropped. */
     Predicate<String> listed() {
-        return overflowed ? name -> true : changes.stream().map(Change::name).collect(Collectors.toSet())::contains;
+        return overflowed ? name -> true : this::lists;
+    }
+
+    private boolean lists(String name) {
+        if (counts == null && !changes.isEmpty()) {
+            counts = changes.stream().collect(Collectors.toMap(Change::name, change -> 1, Integer::sum));
+        }
+        return counts != null && counts.containsKey(name);
     }
 
     /** Leaves the positions invalid, as a merge does. */
     void forget(Predicate<String> names) {
         changes.removeIf(change -> names.test(change.name()));
+        counts = null;
     }
 
     long end() {
@@ -109,8 +124,12 @@ final class ChangeLog {
     /** See {@link Roster#markSaved}. */
     void markSaved(long position, boolean all) {
         for (long saved = Math.min(position, end) - start(); saved > 0; saved--) {
-            changes.remove();
+            String name = changes.remove().name();
+            if (counts != null) {
+                counts.computeIfPresent(name, (same, count) -> count == 1 ? null : count - 1);
+            }
         }
+        counts = changes.isEmpty() ? null : counts; // a map keeps its size
         if (all && missingUntil <= position) {
             missingUntil = 0;
             overflowed = false;
