@@ -9,7 +9,7 @@
     <artifactId>dispatch-bench</artifactId>
     <version>0.1.0-SNAPSHOT</version>
     <name>Dispatch benchmark</name>
-    <description>Compares Dispatch with Apache Pekko Cluster Sharding and the scheduled executor of Hazelcast</description>
+    <description>Compares Dispatch with db-scheduler, JobRunr, Apache Pekko and the scheduled executor of Hazelcast</description>
     <licenses>
         <license>
             <name>Apache-2.0</name>
@@ -35,11 +35,11 @@
 
         <db-scheduler.version>16.7.1</db-scheduler.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <jmh.version>1.37</jmh.version>
         <httpclient.version>5.6.5</httpclient.version>
         <jackson.version>3.2.4</jackson.version>
         <!-- Jackson 3 uses the annotations of Jackson 2; Pekko depends on an older version -->
         <jackson-annotations.version>2.22</jackson-annotations.version>
+        <jobrunr.version>9.0.1</jobrunr.version>
         <pekko.version>1.7.0</pekko.version>
         <picocli.version>4.7.7</picocli.version>
         <scala.binary.version>2.13</scala.binary.version>
@@ -87,11 +87,6 @@
             <systemPath>${maven.multiModuleProjectDirectory}/src/center/target/dispatch.jar</systemPath>
         </dependency>
         <dependency>
-            <groupId>org.openjdk.jmh</groupId>
-            <artifactId>jmh-core</artifactId>
-            <version>${jmh.version}</version>
-        </dependency>
-        <dependency>
             <groupId>org.apache.pekko</groupId>
             <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
             <version>${pekko.version}</version>
@@ -106,7 +101,12 @@
             <artifactId>hazelcast</artifactId>
             <version>${hazelcast.version}</version>
         </dependency>
-        <!-- A peer of workers -->
+        <!-- The peers of workers -->
+        <dependency>
+            <groupId>org.jobrunr</groupId>
+            <artifactId>jobrunr</artifactId>
+            <version>${jobrunr.version}</version>
+        </dependency>
         <dependency>
             <groupId>com.github.kagkarlsson</groupId>
             <artifactId>db-scheduler</artifactId>
@@ -125,7 +125,7 @@
         <!-- An application with Dispatch as a library runs with those of target/center -->
         <dependency>
             <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot</artifactId>
+            <artifactId>spring-boot-autoconfigure</artifactId>
             <version>${spring-boot.version}</version>
             <scope>provided</scope>
         </dependency>
@@ -194,7 +194,7 @@
                         <arg>-XDcompilePolicy=simple</arg>
                         <arg>--should-stop=ifError=FLOW</arg>
                         <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                        <arg>-Xplugin:ErrorProne -Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</arg>
+                        <arg>-Xplugin:ErrorProne -Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                     </compilerArgs>
                     <annotationProcessorPaths>
                         <path>
@@ -206,11 +206,6 @@
                             <groupId>com.uber.nullaway</groupId>
                             <artifactId>nullaway</artifactId>
                             <version>${nullaway.version}</version>
-                        </path>
-                        <path>
-                            <groupId>org.openjdk.jmh</groupId>
-                            <artifactId>jmh-generator-annprocess</artifactId>
-                            <version>${jmh.version}</version>
                         </path>
                     </annotationProcessorPaths>
                 </configuration>

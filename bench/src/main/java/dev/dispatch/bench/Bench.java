@@ -3,7 +3,6 @@ package dev.dispatch.bench;
 import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.JvmOptions;
-import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.cluster.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -78,8 +77,9 @@ public final class Bench implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         List<Scenario> scenarios = options.scenarios();
-        List<PeerSystem> peers = options.peers();
-        int repeat = options.repeat(Scenario.DEFAULT_REPEAT);
+        List<String> peers = options.peers();
+        int repeat = options.repeat(scenarios.get(0).defaultRepeat());
+        Duration window = options.window(scenarios.get(0).defaultWindow());
         List<Path> checkouts = options.checkouts();
         checkouts.forEach(checkout ->
                 build(checkout, new ProcessBuilder(checkout.resolve("bin/build").toString())));
@@ -87,8 +87,7 @@ public final class Bench implements Callable<Integer> {
         Versions versions = Versions.of(project.resolve("target/dispatch.jar"), System.getProperty("java.class.path"));
         Ports.requireFree();
         Map<String, String> environment = Environment.of(project, versions, centerOptions, options.peerOptions());
-        environment.put(
-                "windows", "%d of %d s".formatted(repeat, options.window().toSeconds()));
+        environment.put("windows", "%d of %d s".formatted(repeat, window.toSeconds()));
 
         Path output = options.output();
         Consumer<String> progress = this::log;
@@ -100,8 +99,10 @@ public final class Bench implements Callable<Integer> {
                 options.sizes(),
                 peers,
                 repeat,
-                options.window(),
+                window,
                 centerOptions,
+                options.peerOptions(),
+                options.workers(),
                 options.seed());
         List<ReportSection> sections = new ArrayList<>();
         for (Scenario scenario : scenarios) {
@@ -111,6 +112,7 @@ public final class Bench implements Callable<Integer> {
             // After each scenario, so that an interrupted run leaves a report
             new ReportWriter(output).write(new Results(environment, sections));
         }
+        progress.accept(MarkdownReport.of(new Results(environment, sections)));
         progress.accept("wrote " + output.resolve("results.md") + " and results.json");
         boolean complete = sections.stream()
                 .flatMap(section -> section.rows().stream())

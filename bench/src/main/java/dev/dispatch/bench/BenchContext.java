@@ -6,7 +6,6 @@ import dev.dispatch.bench.cluster.DispatchCenters;
 import dev.dispatch.bench.cluster.HeroCreation;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.JvmOptions;
-import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.cluster.SystemUnderTest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +24,7 @@ import java.util.function.Supplier;
  * @param output folder for results and logs
  * @param progress receives lines about the progress
  * @param sizes instead of those of the scenarios; may be empty
- * @param peers to compare Dispatch with
+ * @param peers the names of the systems to measure; empty for all
  * @param repeat number of measurements
  * @param window length of a measurement; {@link #scaled} adapts other times to it
  * @param centerOptions JVM options of centers
@@ -37,24 +36,56 @@ record BenchContext(
         Http http,
         Consumer<String> progress,
         List<Size> sizes,
-        List<PeerSystem> peers,
+        List<String> peers,
         int repeat,
         Duration window,
         JvmOptions centerOptions,
+        JvmOptions peerOptions,
+        WorkerOptions workers,
         long seed) {
     static final Duration DEFAULT_WINDOW = Duration.ofSeconds(30);
 
     /** The same for another checkout, which is not compared with the peers again. */
     BenchContext of(Path checkout, JvmOptions options) {
-        return new BenchContext(checkout, output, http, progress, sizes, List.of(), repeat, window, options, seed);
+        return new BenchContext(
+                checkout,
+                output,
+                http,
+                progress,
+                sizes,
+                List.of("dispatch"),
+                repeat,
+                window,
+                options,
+                peerOptions,
+                workers,
+                seed);
     }
 
     BenchContext withRepeat(int times) {
-        return new BenchContext(project, output, http, progress, sizes, peers, times, window, centerOptions, seed);
+        return new BenchContext(
+                project,
+                output,
+                http,
+                progress,
+                sizes,
+                peers,
+                times,
+                window,
+                centerOptions,
+                peerOptions,
+                workers,
+                seed);
     }
 
     List<Size> sizes(List<Size> defaults) {
         return sizes.isEmpty() ? defaults : sizes;
+    }
+
+    List<String> peers(List<String> offered) {
+        return offered.stream()
+                .filter(peer -> peers.isEmpty() || peers.contains(peer))
+                .toList();
     }
 
     /** Scales a time by the ratio of the window to its default. */

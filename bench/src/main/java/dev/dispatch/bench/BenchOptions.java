@@ -10,21 +10,23 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 /** The options of the command line. */
 final class BenchOptions {
-    private static final String NO_PEERS = "none";
+
     private static final Pattern DURATION = Pattern.compile("(?<number>[1-9]\\d{0,3})(?<unit>s|m)");
 
     @Parameters(
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, workers, mortal, create, failover, store, read or live; default: all of these. Or faults, waiting, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
+                    "Scenarios to run: start, idle, steady, mortal, create, failover, store, read or live; default: all of these. Or workers, faults, waiting, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -39,8 +41,13 @@ final class BenchOptions {
             names = "--peers",
             split = ",",
             paramLabel = "PEER",
-            description = "Systems to compare in steady: pekko, pekko-remember, scheduler, or none; default: all.")
-    private List<String> peers = PeerSystem.NAMES;
+            description =
+                    "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch, await-store, stored"
+                            + " (also acknowledge=stored), tls, db-scheduler, jobrunr.")
+    private List<String> peers = new ArrayList<>();
+
+    @Mixin
+    private final WorkerOptions workers = new WorkerOptions();
 
     @Option(
             names = "--checkouts",
@@ -50,26 +57,27 @@ final class BenchOptions {
                     "Checkouts of Dispatch to compare, measured in this order, such as .,../before,.,../before; default: only this one.")
     private List<Path> checkouts = new ArrayList<>();
 
-    @Option(names = "--repeat", description = "Number of measurements; default: 3, and 20 in restart and rolling.")
+    @Option(
+            names = "--repeat",
+            description = "Number of measurements; default: 3; 1 in workers, 20 in restart and rolling.")
     private @Nullable Integer repeat;
 
     @Option(
             names = "--window",
-            defaultValue = "30s",
-            description = "Length of a measurement; default: ${DEFAULT-VALUE}. Warm-ups scale with it.")
-    private Duration window = BenchContext.DEFAULT_WINDOW;
+            description = "Length of a measurement; default: 30s; 10s in workers. Warm-ups scale with it.")
+    private @Nullable Duration window;
 
     @Option(
             names = "--java-opts",
             paramLabel = "OPTIONS",
-            description = "JVM options of centers; default: those of bin/center.")
+            description = "JVM options of centers and of all instances with workers; default: those of bin/center.")
     private String javaOptions = "";
 
     @Option(
             names = "--peer-java-opts",
             paramLabel = "OPTIONS",
             defaultValue = "",
-            description = "JVM options of peers; default: none.")
+            description = "JVM options of pekko and scheduler; default: none.")
     private String peerJavaOptions = "";
 
     @Option(
@@ -101,24 +109,22 @@ final class BenchOptions {
 
     /** The selected scenarios, or all. */
     List<Scenario> scenarios() {
-        return names.isEmpty()
-                ? Scenarios.ALL
-                : names.stream().map(Scenarios::named).toList();
+        return (names.isEmpty() ? Scenarios.ALL.stream().map(Scenario::name) : names.stream())
+                .flatMap(name -> name.equals(Scenarios.WORKERS)
+                        ? workers.shapes().stream().map(WorkersScenario::new)
+                        : Stream.of(Scenarios.named(name)))
+                .toList();
     }
 
-    List<PeerSystem> peers() {
-        if (peers.equals(List.of(NO_PEERS))) {
-            return List.of();
+    List<String> peers() {
+        List<String> known =
+                Stream.concat(Shape.PEERS.stream(), PeerSystem.NAMES.stream()).toList();
+        for (String peer : peers) {
+            if (!known.contains(peer)) {
+                throw new UsageException("unknown peer '%s'; known are %s".formatted(peer, String.join(", ", known)));
+            }
         }
-        return peers.stream().map(this::peer).toList();
-    }
-
-    private PeerSystem peer(String name) {
-        if (!PeerSystem.NAMES.contains(name)) {
-            throw new UsageException(
-                    "unknown peer '%s'; known are %s, or none".formatted(name, String.join(", ", PeerSystem.NAMES)));
-        }
-        return PeerSystem.of(name, peerOptions());
+        return peers;
     }
 
     /** The root folders of the checkouts to compare; empty for only this one. */
@@ -155,8 +161,12 @@ final class BenchOptions {
         return repeat;
     }
 
-    Duration window() {
-        return window;
+    Duration window(Duration byDefault) {
+        return window == null ? byDefault : window;
+    }
+
+    WorkerOptions workers() {
+        return workers;
     }
 
     long seed() {

@@ -1,5 +1,6 @@
 package dev.dispatch.bench;
 
+import java.time.Duration;
 import java.util.List;
 
 /** A scenario of the benchmark. */
@@ -37,6 +38,11 @@ abstract class Scenario {
     /** The number of measurements without {@code --repeat}. */
     int defaultRepeat() {
         return DEFAULT_REPEAT;
+    }
+
+    /** The length of a measurement without {@code --window}. */
+    Duration defaultWindow() {
+        return BenchContext.DEFAULT_WINDOW;
     }
 
     /** Runs the scenario. */

@@ -8,12 +8,14 @@ import java.util.stream.Stream;
 /** The list of scenarios. */
 final class Scenarios {
 
+    /** Stands for a scenario for each {@link Shape}. */
+    static final String WORKERS = "workers";
+
     /** In the order in which they run. */
     static final List<Scenario> ALL = List.of(
             new StartScenario(),
             new IdleScenario(),
             new SteadyScenario(),
-            new WorkersScenario(),
             new MortalScenario(),
             new CreateScenario(),
             new FailoverScenario(),
@@ -43,7 +45,10 @@ final class Scenarios {
         return known.stream()
                 .filter(scenario -> scenario.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new UsageException("unknown scenario '%s'; known are %s"
-                        .formatted(name, known.stream().map(Scenario::name).collect(Collectors.joining(", ")))));
+                .orElseThrow(() -> new UsageException("unknown scenario '%s'; known are %s, %s"
+                        .formatted(
+                                name,
+                                WORKERS,
+                                known.stream().map(Scenario::name).collect(Collectors.joining(", ")))));
     }
 }

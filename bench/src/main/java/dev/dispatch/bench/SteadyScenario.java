@@ -5,6 +5,7 @@ import dev.dispatch.bench.cluster.DispatchCenters;
 import dev.dispatch.bench.cluster.HeroCreation;
 import dev.dispatch.bench.cluster.Http;
 import dev.dispatch.bench.cluster.Node;
+import dev.dispatch.bench.cluster.PeerSystem;
 import dev.dispatch.bench.cluster.SystemUnderTest;
 import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.cluster.Window;
@@ -49,8 +50,7 @@ final class SteadyScenario extends Scenario {
                 "Heap bytes per hero: growth of all three heaps after full collections, divided by the heroes; for Dispatch"
                         + " this includes one backup of each hero.",
                 "Termination: one call that ends all heroes. The peers have none.",
-                "Pekko does not replicate turns and, without a journal, loses the state in a crash; with remember-entities it"
-                        + " keeps only which heroes exist.",
+                "Pekko does not replicate turns and, without a journal, loses the state in a crash.",
                 "The scheduled executor replicates each run, at least once: it repeats a run that is in progress when its"
                         + " partition moves.");
     }
@@ -59,7 +59,10 @@ final class SteadyScenario extends Scenario {
     List<Row> rows(BenchContext context) {
         List<Row> rows = new ArrayList<>();
         for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND, Size.TWO_HUNDRED_THOUSAND, Size.ONE_MILLION))) {
-            Stream.concat(Stream.of(context.immortalCenters()), context.peers().stream())
+            Stream.concat(
+                            Stream.of(context.immortalCenters()),
+                            context.peers(PeerSystem.NAMES).stream()
+                                    .map(name -> PeerSystem.of(name, context.peerOptions())))
                     .forEach(system -> {
                         Map<String, String> labels = Row.labels("heroes", size, "contestant", system.name());
                         rows.add(context.attempt(labels, () -> row(context, system, size, labels)));
@@ -70,7 +73,7 @@ final class SteadyScenario extends Scenario {
 
     private static Row row(BenchContext context, SystemUnderTest system, Size size, Map<String, String> labels) {
         try (Cluster cluster = context.start(system)) {
-            long emptyHeaps = heaps(cluster).sum();
+            long emptyHeaps = cluster.heapBytes();
             HeroCreation creation = HeroCreation.run(cluster, size.heroes());
             context.log("%s: %,d heroes of %s after %.1f s"
                     .formatted(system.name(), creation.created(), size, creation.seconds()));

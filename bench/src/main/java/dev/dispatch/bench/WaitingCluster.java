@@ -8,6 +8,7 @@ import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.bench.workers.SlowServer;
 import dev.dispatch.bench.workers.TurnChecker;
 import dev.dispatch.bench.workers.Violation;
+import dev.dispatch.bench.workers.Workload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,6 @@ import java.util.stream.Collectors;
 
 /** Three instances of an application whose workers wait for a {@link SlowServer} half of the time. */
 record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChecker checker) {
-    static final Duration INTERVAL = SlowServer.DELAY.multipliedBy(2);
 
     static final String LOAD_NOTE =
             "Each worker takes a turn every 2 s on a virtual thread, over a blocking keep-alive socket from a"
@@ -35,7 +35,7 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
     private static final int BATCH = 2_000;
     private static final Duration STALL = Duration.ofSeconds(30);
 
-    /** Measures one size after the other, each in a new cluster. */
+    /** Measures one size and build after the other, each in a new cluster. */
     static List<Row> attemptEach(
             BenchContext context,
             Duration warmUp,
@@ -43,17 +43,22 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
             Function<WaitingCluster, List<Row>> measurement) {
         List<Row> rows = new ArrayList<>();
         for (Size size : context.sizes(List.of(Size.TWENTY_THOUSAND))) {
-            try {
-                run(context, size, warmUp, waiting -> rows.addAll(measurement.apply(waiting)));
-            } catch (BenchException e) { // also after the measurement, whose rows are kept
-                context.log(labels.apply(size), String.valueOf(e.getMessage()));
-                rows.add(Row.failed(labels.apply(size), String.valueOf(e.getMessage())));
-            }
+            context.workers().builds(context.project()).forEach((build, classPath) -> {
+                List<Row> own = new ArrayList<>();
+                try {
+                    run(context, size, classPath, warmUp, waiting -> own.addAll(measurement.apply(waiting)));
+                } catch (BenchException e) { // also after the measurement, whose rows are kept
+                    context.log(labels.apply(size), String.valueOf(e.getMessage()));
+                    own.add(Row.failed(labels.apply(size), String.valueOf(e.getMessage())));
+                }
+                own.forEach(row -> rows.add(row.labelled("build", build)));
+            });
         }
         return rows;
     }
 
-    private static void run(BenchContext context, Size size, Duration warmUp, Consumer<WaitingCluster> measurement) {
+    private static void run(
+            BenchContext context, Size size, String classPath, Duration warmUp, Consumer<WaitingCluster> measurement) {
         if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
             throw new BenchException("needs Java %d or newer for virtual threads, but this is Java %d: set JAVA_HOME"
                     .formatted(JAVA_WITH_VIRTUAL_THREADS, Runtime.version().feature()));
@@ -66,7 +71,7 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
         }
         TurnChecker checker = new TurnChecker(size.heroes());
         try (SlowServer server = new SlowServer(checker, Cluster.NODES);
-                Cluster cluster = context.start(system(context, size, server))) {
+                Cluster cluster = context.start(system(context, size, classPath, server))) {
             // Dispatch spreads the first turns of each batch over the interval
             for (long from = 0; from < size.heroes(); from += BATCH) {
                 int count = (int) Math.min(BATCH, size.heroes() - from);
@@ -77,12 +82,13 @@ record WaitingCluster(BenchContext context, Size size, Cluster cluster, TurnChec
         }
     }
 
-    private static PeerSystem system(BenchContext context, Size size, SlowServer server) {
+    private static PeerSystem system(BenchContext context, Size size, String classPath, SlowServer server) {
         JvmOptions options = JvmOptions.of(context.centerOptions()
                 + " -Ddispatch.workers.devices.virtual-threads=true -Ddispatch.workers.devices.limit=" + size.heroes());
         String ports = server.ports().stream().map(String::valueOf).collect(Collectors.joining(","));
-        return PeerSystem.of("workers", options)
-                .with("--turn-interval", INTERVAL.toSeconds() + "s", "--server-ports", ports);
+        return PeerSystem.ofWorkers(
+                        "workers", new Workload((int) size.heroes(), Workload.Pace.EVERY), classPath, options)
+                .with("--server-ports", ports);
     }
 
     /** Waits until every worker has begun another attempt. Workers that do not are violations. */

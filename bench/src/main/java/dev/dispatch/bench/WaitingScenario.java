@@ -1,6 +1,7 @@
 package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.Window;
+import dev.dispatch.bench.workers.SlowServer;
 import dev.dispatch.bench.workers.TurnChecker;
 import java.time.Duration;
 import java.util.List;
@@ -55,9 +56,7 @@ final class WaitingScenario extends Scenario {
                 .with("turns", turns)
                 .with(
                         "share",
-                        turns
-                                * WaitingCluster.INTERVAL.toSeconds()
-                                / waiting.size().heroes())
+                        turns * SlowServer.INTERVAL.toSeconds() / waiting.size().heroes())
                 .with("cores", window.cores())
                 .with("p50", lateness.getValueAtPercentile(50))
                 .with("p99", lateness.getValueAtPercentile(99))

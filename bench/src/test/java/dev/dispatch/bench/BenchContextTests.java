@@ -30,6 +30,8 @@ class BenchContextTests {
                 3,
                 Duration.ofSeconds(15),
                 JvmOptions.of(""),
+                JvmOptions.of(""),
+                new WorkerOptions(),
                 1);
     }
 

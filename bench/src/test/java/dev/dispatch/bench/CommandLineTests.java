@@ -28,12 +28,13 @@ class CommandLineTests {
         "nonsense, unknown scenario",
         "--heroes=many, is no number of heroes",
         "--peers=akka, unknown peer",
+        "workers --shapes=round, unknown shape",
         "--checkouts=/, is no checkout of Dispatch",
         "--window=soon, is no duration",
         "--nonsense, --nonsense",
     })
     void reportsWrongArgumentInOneLine(String argument, String message) {
-        assertThat(line.execute(argument)).isEqualTo(2);
+        assertThat(line.execute(argument.split(" "))).isEqualTo(2);
         assertThat(err.toString().lines())
                 .singleElement()
                 .asString()

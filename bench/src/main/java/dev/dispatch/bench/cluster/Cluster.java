@@ -116,6 +116,11 @@ public final class Cluster implements AutoCloseable {
         return new Window(from, snapshot());
     }
 
+    /** The used heap of all processes, after full collections. */
+    public long heapBytes() {
+        return nodes.stream().mapToLong(Node::heapBytesAfterFullGc).sum();
+    }
+
     /** Scrapes the metrics of a process. */
     public Metrics scrape(Node node) {
         node.requireAlive();

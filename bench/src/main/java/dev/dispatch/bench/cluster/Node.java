@@ -84,6 +84,15 @@ public final class Node implements AutoCloseable {
         return ProcessMetrics.cpuSeconds(process.pid());
     }
 
+    /** The part of {@link #cpuSeconds} that the JIT compilers have used. */
+    public double compilerSeconds() {
+        return ProcessMetrics.compilerSeconds(process.pid());
+    }
+
+    public void jcmd(String command) {
+        ProcessMetrics.jcmd(process.pid(), command);
+    }
+
     /** Processor time of this process and all its descendants. */
     public double treeCpuSeconds() {
         return tree().mapToDouble(each -> ProcessMetrics.cpuSecondsWithEndedChildren(each.pid()))

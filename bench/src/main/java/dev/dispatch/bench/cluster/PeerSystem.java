@@ -8,21 +8,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Another system that does the same work as Dispatch. All peers share one command line.
  *
  * @param name of the system
+ * @param classPath in front of the benchmark's libraries; may be empty
  * @param mainClass of each process
  * @param arguments in addition to the common ones
  * @param jvmOptions of each process
  */
-public record PeerSystem(String name, String mainClass, List<String> arguments, JvmOptions jvmOptions)
+public record PeerSystem(String name, String classPath, String mainClass, List<String> arguments, JvmOptions jvmOptions)
         implements SystemUnderTest {
 
     /** The names of the peers that superheroes are compared with. */
-    public static final List<String> NAMES = List.of("pekko", "pekko-remember", "scheduler");
+    public static final List<String> NAMES = List.of("pekko", "scheduler");
 
     // Hazelcast requires these
     private static final JvmOptions HAZELCAST_OPTIONS = JvmOptions.of("--add-modules java.se"
@@ -34,25 +37,23 @@ public record PeerSystem(String name, String mainClass, List<String> arguments, 
     private static final JvmOptions POOL_OPTIONS =
             JvmOptions.of("-Djava.util.concurrent.ForkJoinPool.common.parallelism=2");
 
-    /** The peer with a name: one of {@link #NAMES}, workers or db-scheduler. */
+    /** The peer with one of the {@link #NAMES}. */
     public static PeerSystem of(String name, JvmOptions jvmOptions) {
-        return switch (name) {
-            case "pekko" -> new PeerSystem(name, "dev.dispatch.bench.pekko.PekkoPeer", List.of(), jvmOptions);
-            case "pekko-remember" ->
-                new PeerSystem(name, "dev.dispatch.bench.pekko.PekkoPeer", List.of("--remember-entities"), jvmOptions);
-            case "scheduler" ->
-                new PeerSystem(name, "dev.dispatch.bench.scheduler.SchedulerPeer", List.of(), jvmOptions);
-            case "workers" -> new PeerSystem(name, "dev.dispatch.bench.workers.DispatchPeer", List.of(), jvmOptions);
-            case "db-scheduler" ->
-                new PeerSystem(name, "dev.dispatch.bench.workers.DbSchedulerPeer", List.of(), jvmOptions);
-            default -> throw new IllegalArgumentException("unknown peer " + name);
-        };
+        String mainClass = name.equals("pekko") ? "pekko.PekkoPeer" : "scheduler.SchedulerPeer";
+        return new PeerSystem(name, "", "dev.dispatch.bench." + mainClass, List.of(), jvmOptions);
+    }
+
+    /** An application with workers. */
+    public static PeerSystem ofWorkers(String name, Object workload, String classPath, JvmOptions jvmOptions) {
+        List<String> arguments = List.of("--workload", new JsonMapper().writeValueAsString(workload));
+        return new PeerSystem(name, classPath, "dev.dispatch.bench.workers.WorkersPeer", arguments, jvmOptions);
     }
 
     /** The same with more arguments. */
     public PeerSystem with(String... more) {
         return new PeerSystem(
                 name,
+                classPath,
                 mainClass,
                 Stream.concat(arguments.stream(), Stream.of(more)).toList(),
                 jvmOptions);
@@ -74,17 +75,22 @@ public record PeerSystem(String name, String mainClass, List<String> arguments, 
             command.add("-XX:PerfDataSamplingInterval=1000");
         }
         command.addAll(jvmOptions.options());
-        // Only applications with Dispatch as a library need those of a center
-        String libraries = name.equals("workers") ? "target/center/lib/*" + File.pathSeparator : "";
-        command.addAll(List.of("-cp", libraries + System.getProperty("java.class.path"), mainClass));
+        command.addAll(List.of(
+                "-cp",
+                classPath.isEmpty() ? ownClassPath() : classPath + File.pathSeparator + ownClassPath(),
+                mainClass));
         command.addAll(List.of("--http-port", Integer.toString(Ports.http(node))));
         command.addAll(List.of("--cluster-port", Integer.toString(Ports.cluster(node))));
         command.addAll(List.of("--members", Ports.clusterPorts()));
-        if (!arguments.contains("--turn-interval")) {
-            command.addAll(List.of("--turn-interval", Cluster.TURN_INTERVAL.toSeconds() + "s"));
-        }
         command.addAll(arguments);
         return SystemUnderTest.process(Map.of(), command.toArray(String[]::new));
+    }
+
+    /** Without this build of Dispatch, whose scripts and settings another build would pick up. */
+    private static String ownClassPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(entry -> !entry.matches(".*/dispatch(-core-[^/]*)?\\.jar"))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     @Override

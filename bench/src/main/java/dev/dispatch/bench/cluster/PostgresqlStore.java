@@ -22,12 +22,16 @@ public final class PostgresqlStore implements HeroStore {
     private static final String USER = "dispatch";
     private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
+    public static final String URL_WITH_USER = "jdbc:postgresql://127.0.0.1:%d/postgres?user=%s".formatted(PORT, USER);
+
     private final File output;
     private @Nullable Path folder;
 
     /** A server whose messages go to a folder. */
     public PostgresqlStore(Path logs) {
         output = logs.resolve("postgresql.log").toFile();
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(this::close)); // the server is no child, and would outlive Ctrl-C
     }
 
     @Override
@@ -89,7 +93,7 @@ public final class PostgresqlStore implements HeroStore {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         if (folder != null) {
             run(command(folder, "pg_ctl", "stop", "-m", "immediate", "-w"));
             run(List.of("rm", "-rf", folder.toString()));
@@ -120,6 +124,7 @@ public final class PostgresqlStore implements HeroStore {
 
     private void run(List<String> command) {
         try {
+            Files.createDirectories(output.toPath().toAbsolutePath().getParent());
             Process process = new ProcessBuilder(command)
                     .directory(new File("/"))
                     .redirectErrorStream(true)

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Processor time and memory of another process, from {@code /proc} and {@code jcmd}. */
 final class ProcessMetrics {
@@ -34,6 +35,24 @@ final class ProcessMetrics {
             return 0;
         } catch (IOException e) {
             throw unreadable(pid, e);
+        }
+    }
+
+    /** Processor time of the threads of the JIT compilers. */
+    static double compilerSeconds(long pid) {
+        try (Stream<Path> threads = Files.list(file(pid, "task"))) {
+            return threads.mapToDouble(ProcessMetrics::compilerTicks).sum() / TICKS_PER_SECOND;
+        } catch (IOException e) {
+            throw unreadable(pid, e);
+        }
+    }
+
+    private static double compilerTicks(Path thread) {
+        try {
+            String stat = Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1);
+            return stat.contains(" CompilerThre)") ? ticks(fieldsAfterName(stat), USER_TIME, USER_TIME + 1) : 0;
+        } catch (IOException ended) {
+            return 0; // compilers stay, so it was another thread
         }
     }
 
@@ -82,7 +101,7 @@ final class ProcessMetrics {
         };
     }
 
-    private static String jcmd(long pid, String command) {
+    static String jcmd(long pid, String command) {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         try {
             Process process = new ProcessBuilder(jcmd, Long.toString(pid), command)

@@ -6,9 +6,6 @@ public interface PeerMember {
     /** Whether this member sees all configured members in the cluster. */
     boolean isReady();
 
-    /** The number of heroes on this member. */
-    long heroes();
-
     /**
      * Creates heroes anywhere in the cluster, and returns when all of them exist. Idempotent.
      *

@@ -1,9 +1,7 @@
 package dev.dispatch.bench.peer;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
 /** The command-line options that all peers share. */
@@ -25,13 +23,6 @@ public final class PeerOptions {
             description = "Cluster ports of all members, including this one")
     private int[] members = {};
 
-    @Option(
-            names = "--turn-interval",
-            defaultValue = "4s",
-            converter = IntervalConverter.class,
-            description = "Time between two turns of a hero (default: ${DEFAULT-VALUE})")
-    private Duration turnInterval = Duration.ZERO;
-
     public int clusterPort() {
         return clusterPort;
     }
@@ -40,20 +31,7 @@ public final class PeerOptions {
         return IntStream.of(members).boxed().toList();
     }
 
-    public Duration turnInterval() {
-        return turnInterval;
-    }
-
     int httpPort() {
         return httpPort;
-    }
-
-    /** Parses an ISO-8601 duration without its PT, such as 4s, 0.5s or 1m. */
-    static final class IntervalConverter implements ITypeConverter<Duration> {
-
-        @Override
-        public Duration convert(String value) {
-            return Duration.parse("PT" + value);
-        }
     }
 }

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,32 +17,45 @@ public final class PeerServer {
     private static final int THREADS = 4;
     private static final Pattern CREATION_QUERY = Pattern.compile("from=(\\d{1,9})&count=(\\d{1,9})");
 
+    private final HttpServer http;
     private final PeerMember member;
-    private final TurnMetrics metrics;
 
-    private PeerServer(PeerMember member, TurnMetrics metrics) {
+    private PeerServer(HttpServer http, PeerMember member) {
+        this.http = http;
         this.member = member;
-        this.metrics = metrics;
     }
 
-    /** Starts a server that runs until the process ends. */
-    public static void start(PeerOptions options, PeerMember member, TurnMetrics metrics) throws IOException {
-        PeerServer server = new PeerServer(member, metrics);
+    public static PeerServer create(PeerOptions options, PeerMember member, TurnMetrics metrics) throws IOException {
         HttpServer http =
                 HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), options.httpPort()), 0);
         http.setExecutor(Executors.newFixedThreadPool(THREADS));
+        PeerServer server = new PeerServer(http, member);
         http.createContext("/ready", exchange -> respond(exchange, server.ready()));
         http.createContext("/heroes", exchange -> respond(exchange, server.enlist(exchange)));
-        http.createContext("/metrics", exchange -> respond(exchange, server.metrics()));
+        return server.answer("/metrics", () -> PrometheusText.of(metrics));
+    }
+
+    /** Adds a route that returns a text. */
+    public PeerServer answer(String path, Supplier<String> body) {
+        http.createContext(path, exchange -> respond(exchange, new Response(200, body.get())));
+        return this;
+    }
+
+    /** Adds a route that runs an action. */
+    public PeerServer on(String path, Runnable action) {
+        return answer(path, () -> {
+            action.run();
+            return "done\n";
+        });
+    }
+
+    /** Serves until the process ends. */
+    public void start() {
         http.start();
     }
 
     private Response ready() {
         return member.isReady() ? new Response(200, "ready\n") : new Response(503, "members are missing\n");
-    }
-
-    private Response metrics() {
-        return new Response(200, PrometheusText.of(member.heroes(), metrics));
     }
 
     private Response enlist(HttpExchange exchange) {
@@ -54,8 +68,8 @@ public final class PeerServer {
         try {
             member.enlist(Integer.parseInt(matcher.group(1)), count);
             return new Response(200, count + "\n");
-        } catch (HeroCreationException e) {
-            return new Response(503, e.getMessage() + "\n");
+        } catch (HeroCreationException | RuntimeException e) {
+            return new Response(503, e + "\n");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Response(503, "interrupted\n");

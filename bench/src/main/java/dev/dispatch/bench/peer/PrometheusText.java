@@ -11,9 +11,9 @@ final class PrometheusText {
 
     private PrometheusText() {}
 
-    static String of(long heroes, TurnMetrics metrics) {
+    static String of(TurnMetrics metrics) {
         PrometheusText page = new PrometheusText();
-        page.type("dispatch_heroes", "gauge").sample("dispatch_heroes", heroes);
+
         page.type("dispatch_turns_total", "counter");
         for (TurnOutcome outcome : TurnOutcome.values()) {
             String label = outcome.name().toLowerCase(Locale.ROOT);

@@ -5,11 +5,9 @@ import dev.dispatch.bench.peer.TurnMetrics;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A hero as an entity with its own timer for turns. */
@@ -34,19 +32,11 @@ final class HeroEntity {
         this.metrics = metrics;
     }
 
-    static Behavior<Command> create(Duration interval, TurnMetrics metrics, LongAdder heroes) {
+    static Behavior<Command> create(Duration interval, TurnMetrics metrics) {
         return Behaviors.withTimers(timers -> {
             HeroEntity entity = new HeroEntity(interval, metrics);
             timers.startTimerAtFixedRate(TakeTurn.INSTANCE, interval);
-            heroes.increment();
-            return Behaviors.receive((context, command) -> entity.on(command), (context, signal) -> {
-                if (signal instanceof PostStop) {
-                    heroes.decrement();
-                    return Behaviors.same();
-                }
-                // Includes the stop signal of a shard handover: an entity that handles it does not stop
-                return Behaviors.unhandled();
-            });
+            return Behaviors.receiveMessage(entity::on);
         });
     }
 

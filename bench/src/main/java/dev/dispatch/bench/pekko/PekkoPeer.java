@@ -14,7 +14,6 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** One member of an Apache Pekko cluster that shards heroes. On SIGTERM it hands over its shards and leaves. */
 @Command(name = "pekko-peer", mixinStandardHelpOptions = true)
@@ -23,9 +22,6 @@ public final class PekkoPeer implements Callable<Integer> {
 
     @Mixin
     private final PeerOptions options = new PeerOptions();
-
-    @Option(names = "--remember-entities", description = "Restart heroes on another member when their member is lost")
-    private boolean rememberEntities;
 
     public static void main(String[] args) {
         int status = new CommandLine(new PekkoPeer()).execute(args);
@@ -38,7 +34,8 @@ public final class PekkoPeer implements Callable<Integer> {
     public Integer call() throws IOException {
         TurnMetrics metrics = new TurnMetrics();
         ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), SYSTEM, config());
-        PeerServer.start(options, new ShardedHeroes(system, options, metrics), metrics);
+        PeerServer.create(options, new ShardedHeroes(system, options, metrics), metrics)
+                .start();
         return 0;
     }
 
@@ -54,9 +51,7 @@ public final class PekkoPeer implements Callable<Integer> {
                         "pekko.cluster.seed-nodes",
                         seeds,
                         "pekko.cluster.min-nr-of-members",
-                        seeds.size(),
-                        "pekko.cluster.sharding.remember-entities",
-                        rememberEntities))
+                        seeds.size()))
                 .withFallback(ConfigFactory.load());
     }
 }

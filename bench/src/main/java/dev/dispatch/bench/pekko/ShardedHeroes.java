@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -25,7 +24,6 @@ import org.apache.pekko.cluster.typed.Cluster;
 final class ShardedHeroes implements PeerMember {
     private static final EntityTypeKey<Command> HERO = EntityTypeKey.create(Command.class, "Hero");
 
-    /** High, because with remember-entities a shard batches all creations that arrive during a write. */
     private static final int CONCURRENCY = 5_000;
 
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
@@ -34,14 +32,14 @@ final class ShardedHeroes implements PeerMember {
     private final Cluster cluster;
     private final ClusterSharding sharding;
     private final Executor callbacks;
-    private final LongAdder heroes = new LongAdder();
 
     ShardedHeroes(ActorSystem<?> system, PeerOptions options, TurnMetrics metrics) {
         this.ports = Set.copyOf(options.members());
         this.cluster = Cluster.get(system);
         this.callbacks = system.executionContext();
         this.sharding = ClusterSharding.get(system);
-        sharding.init(Entity.of(HERO, entity -> HeroEntity.create(options.turnInterval(), metrics, heroes)));
+        sharding.init(Entity.of(
+                HERO, entity -> HeroEntity.create(dev.dispatch.bench.cluster.Cluster.TURN_INTERVAL, metrics)));
     }
 
     @Override
@@ -53,11 +51,6 @@ final class ShardedHeroes implements PeerMember {
             }
         }
         return up.containsAll(ports);
-    }
-
-    @Override
-    public long heroes() {
-        return heroes.sum();
     }
 
     @Override

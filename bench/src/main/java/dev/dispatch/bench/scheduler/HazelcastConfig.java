@@ -2,9 +2,9 @@ package dev.dispatch.bench.scheduler;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
-import com.hazelcast.config.ListenerConfig;
 import com.hazelcast.config.NetworkConfig;
 import dev.dispatch.bench.peer.PeerOptions;
+import dev.dispatch.bench.peer.TurnMetrics;
 
 /** The Hazelcast configuration: discovery and failure detection as in Dispatch, and the scheduled executor. */
 final class HazelcastConfig {
@@ -14,7 +14,7 @@ final class HazelcastConfig {
 
     private HazelcastConfig() {}
 
-    static Config of(PeerOptions options, LocalTasks localTasks) {
+    static Config of(PeerOptions options, TurnMetrics metrics) {
         Config config = new Config();
         config.setClusterName("bench-scheduler");
         config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
@@ -38,8 +38,8 @@ final class HazelcastConfig {
                 .setCapacity(UNLIMITED)
                 .setStatisticsEnabled(false);
         // Before the member joins, because tasks that arrive with its first partition need this
-        config.getUserContext().put(LocalTasks.KEY, localTasks);
-        config.addListenerConfig(new ListenerConfig(localTasks));
+        config.getUserContext().put(HeroTask.METRICS, metrics);
+
         network(config.getNetworkConfig(), options);
         return config;
     }

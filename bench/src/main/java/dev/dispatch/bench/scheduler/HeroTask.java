@@ -8,6 +8,7 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.scheduledexecutor.NamedTask;
 import com.hazelcast.scheduledexecutor.StatefulTask;
 import dev.dispatch.bench.peer.PeerHero;
+import dev.dispatch.bench.peer.TurnMetrics;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -22,6 +23,9 @@ final class HeroTask
                 IdentifiedDataSerializable {
     static final int FACTORY_ID = 1;
 
+    /** The key of the {@link TurnMetrics} in the user context of a member. */
+    static final String METRICS = "metrics";
+
     /** One entry for all numbers: each entry adds a key and a type to every message. */
     private static final String RECORD = "record";
 
@@ -29,9 +33,8 @@ final class HeroTask
     private String name = "";
     private long enlistedAt;
     private long interval;
-    private @Nullable HazelcastInstance hazelcast;
-    private @Nullable LocalTasks localTasks;
-    private boolean counted;
+
+    private @Nullable TurnMetrics metrics;
 
     /** For deserialization; Hazelcast then calls {@link #readData}. */
     HeroTask() {}
@@ -44,14 +47,12 @@ final class HeroTask
 
     @Override
     public void run() {
-        if (hazelcast == null || localTasks == null) {
+        if (metrics == null) {
             throw new IllegalStateException(name + " runs outside a member");
         }
-        if (!counted) {
-            counted = true;
-            localTasks.add(hazelcast.getPartitionService().getPartition(name).getPartitionId());
-        }
-        localTasks.recordTurn(hero.takeTurn(ThreadLocalRandom.current()), enlistedAt + interval * hero.turns());
+        metrics.record(
+                hero.takeTurn(ThreadLocalRandom.current()),
+                System.currentTimeMillis() - enlistedAt - interval * hero.turns());
     }
 
     @Override
@@ -74,8 +75,7 @@ final class HeroTask
 
     @Override
     public void setHazelcastInstance(HazelcastInstance hazelcast) {
-        this.hazelcast = hazelcast;
-        localTasks = LocalTasks.of(hazelcast);
+        metrics = (TurnMetrics) hazelcast.getUserContext().get(METRICS);
     }
 
     @Override

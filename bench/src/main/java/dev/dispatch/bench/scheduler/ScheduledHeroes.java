@@ -3,6 +3,7 @@ package dev.dispatch.bench.scheduler;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.scheduledexecutor.DuplicateTaskException;
 import com.hazelcast.scheduledexecutor.IScheduledExecutorService;
+import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.peer.ConcurrentCreator;
 import dev.dispatch.bench.peer.HeroCreationException;
 import dev.dispatch.bench.peer.PeerMember;
@@ -26,17 +27,17 @@ final class ScheduledHeroes implements PeerMember {
 
     private final HazelcastInstance hazelcast;
     private final IScheduledExecutorService executor;
-    private final LocalTasks localTasks;
+
     private final Set<Integer> ports;
     private final long interval;
     private final Executor schedulers = Executors.newFixedThreadPool(CONCURRENCY);
 
-    ScheduledHeroes(HazelcastInstance hazelcast, PeerOptions options, LocalTasks localTasks) {
+    ScheduledHeroes(HazelcastInstance hazelcast, PeerOptions options) {
         this.hazelcast = hazelcast;
         this.executor = hazelcast.getScheduledExecutorService(HazelcastConfig.EXECUTOR);
-        this.localTasks = localTasks;
+
         this.ports = Set.copyOf(options.members());
-        this.interval = options.turnInterval().toMillis();
+        this.interval = Cluster.TURN_INTERVAL.toMillis();
     }
 
     @Override
@@ -45,11 +46,6 @@ final class ScheduledHeroes implements PeerMember {
                 .map(member -> member.getAddress().getPort())
                 .collect(Collectors.toSet())
                 .containsAll(ports);
-    }
-
-    @Override
-    public long heroes() {
-        return localTasks.count(hazelcast);
     }
 
     @Override

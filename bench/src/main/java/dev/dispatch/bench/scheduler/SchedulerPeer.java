@@ -28,9 +28,10 @@ public final class SchedulerPeer implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         TurnMetrics metrics = new TurnMetrics();
-        LocalTasks localTasks = new LocalTasks(metrics);
-        HazelcastInstance hazelcast = Hazelcast.newHazelcastInstance(HazelcastConfig.of(options, localTasks));
-        PeerServer.start(options, new ScheduledHeroes(hazelcast, options, localTasks), metrics);
+
+        HazelcastInstance hazelcast = Hazelcast.newHazelcastInstance(HazelcastConfig.of(options, metrics));
+        PeerServer.create(options, new ScheduledHeroes(hazelcast, options), metrics)
+                .start();
         return 0;
     }
 }

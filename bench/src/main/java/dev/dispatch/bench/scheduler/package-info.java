@@ -11,8 +11,6 @@
  *   <li>If a run is due while the previous one is still in progress, it is skipped. The hero then stays one interval late.
  *   <li>A task that throws never runs again.
  * </ul>
- *
- * <p>{@code dispatch_heroes} counts a task from its first run on, because scheduled tasks cannot be counted cheaply.
  */
 @NullMarked
 package dev.dispatch.bench.scheduler;

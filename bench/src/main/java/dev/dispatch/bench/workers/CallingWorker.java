@@ -10,12 +10,11 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /** A worker that calls the {@link SlowServer} in each turn, over blocking keep-alive sockets from a pool. */
-final class CallingWorker implements Worker<CallingWorker.State> {
+final class CallingWorker implements Worker<Device> {
     /** More than the turns that share a deadline at an instance. Without a limit, the pools would keep their peak size. */
     private static final int MAX_IDLE = 2_000;
 
@@ -25,32 +24,22 @@ final class CallingWorker implements Worker<CallingWorker.State> {
     private final Queue<Socket> idle = new ArrayBlockingQueue<>(MAX_IDLE);
     private final long process = ProcessHandle.current().pid();
     private final int port;
-    private final Duration interval;
 
-    /**
-     * The state of a worker.
-     *
-     * @param counter the number of its turns
-     * @param token the server's answer to the attempt that produced this state
-     */
-    record State(long counter, long token) {}
-
-    CallingWorker(int port, Duration interval) {
+    CallingWorker(int port) {
         this.port = port;
-        this.interval = interval;
     }
 
     @Override
-    public State turn(State state, Turn turn) throws IOException {
+    public Device turn(Device state, Turn turn) throws IOException {
         long late = System.currentTimeMillis() - turn.dueAt().toEpochMilli();
         Attempt attempt =
-                new Attempt(turn.name(), state.counter(), state.token(), turn.id(), process, late, System.nanoTime());
-        return new State(state.counter() + 1, Long.parseLong(get(attempt.path())));
+                new Attempt(turn.name(), state.checks(), state.answer(), turn.id(), process, late, System.nanoTime());
+        return new Device(state.address(), Long.parseLong(get(attempt.path())), state.checks() + 1, 0);
     }
 
     @Override
-    public Schedule schedule(State state) {
-        return Schedule.every(interval);
+    public Schedule schedule(Device state) {
+        return Schedule.every(SlowServer.INTERVAL);
     }
 
     private String get(String path) throws IOException {

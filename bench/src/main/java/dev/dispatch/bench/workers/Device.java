@@ -1,17 +1,32 @@
 package dev.dispatch.bench.workers;
 
-import dev.dispatch.bench.peer.PeerMember;
 import java.io.Serializable;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
-/** The state of a worker: three fields, one of which changes in each turn. */
-public record Device(String address, int failures, long checks) implements Serializable {
+/**
+ * The state of a worker.
+ *
+ * @param answer of the server to the last turn, for a {@link CallingWorker}; otherwise 0
+ * @param dueMicros when the application wants the next turn, since 1970. Lateness counts from here, so a system cannot hide it by rounding
+ */
+public record Device(String address, long answer, long checks, long dueMicros) implements Serializable {
+
     private static final long serialVersionUID = 1;
 
-    static Device numbered(int number) {
-        return new Device("http://%s.example".formatted(PeerMember.nameOf(number)), 0, 0);
+    static Device of(String name, Instant dueAt) {
+        return new Device("http://" + name + ".example", 0, 0, micros(dueAt));
     }
 
-    Device checked() {
-        return new Device(address, failures, checks + 1);
+    Device checked(Instant nextAt) {
+        return new Device(address, answer, checks + 1, micros(nextAt));
+    }
+
+    Instant dueAt() {
+        return Instant.EPOCH.plus(dueMicros, ChronoUnit.MICROS);
+    }
+
+    private static long micros(Instant time) {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, time);
     }
 }

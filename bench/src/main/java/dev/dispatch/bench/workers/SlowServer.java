@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class SlowServer implements AutoCloseable {
     public static final Duration DELAY = Duration.ofSeconds(1);
 
+    /** The time between two turns of a worker, which so waits half of the time. */
+    public static final Duration INTERVAL = DELAY.multipliedBy(2);
+
     /** Linux reduces it to net.core.somaxconn. */
     private static final int BACKLOG = 16_384;
 

@@ -13,9 +13,8 @@ class PrometheusTextTests {
         metrics.record(TurnOutcome.WON, 5);
         metrics.record(TurnOutcome.LOST, 6);
         metrics.record(TurnOutcome.RESTED, 40_000);
-        assertThat(PrometheusText.of(3, metrics).lines())
+        assertThat(PrometheusText.of(metrics).lines())
                 .contains(
-                        "dispatch_heroes 3",
                         "dispatch_turns_total{outcome=\"won\"} 2",
                         "dispatch_turns_total{outcome=\"lost\"} 1",
                         "dispatch_turns_total{outcome=\"rested\"} 1",

@@ -1,0 +1,63 @@
+package dev.dispatch.bench;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Option;
+
+/** The options of the scenarios that measure an application's workers. */
+final class WorkerOptions {
+
+    @Option(
+            names = "--shapes",
+            split = ",",
+            paramLabel = "SHAPE",
+            completionCandidates = ShapeNames.class,
+            description = "Tables of workers: ${COMPLETION-CANDIDATES}; default: all.")
+    private List<String> shapes = new ArrayList<>();
+
+    @Option(
+            names = "--dispatch",
+            paramLabel = "NAME=CLASSPATH",
+            description =
+                    "A build of Dispatch with its libraries, for workers, waiting and restart. Repeat it to compare builds, such as"
+                            + " --dispatch 'now=target/center/lib/*' --dispatch 'before=../before/target/center/lib/*'; default: the first of these.")
+    private Map<String, String> builds = new LinkedHashMap<>();
+
+    @Option(names = "--profile", description = "Record the windows of workers with JFR, into the folder of the logs.")
+    private boolean isProfiled;
+
+    List<Shape> shapes() {
+        return shapes.isEmpty()
+                ? Shape.ALL
+                : shapes.stream().map(WorkerOptions::shape).toList();
+    }
+
+    private static Shape shape(String name) {
+        return Shape.ALL.stream()
+                .filter(shape -> shape.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new UsageException(
+                        "unknown shape '%s'; known are %s".formatted(name, String.join(", ", new ShapeNames()))));
+    }
+
+    /** The class paths of Dispatch, by name. */
+    Map<String, String> builds(Path project) {
+        return builds.isEmpty() ? Map.of(Environment.commit(project), project + "/target/center/lib/*") : builds;
+    }
+
+    boolean isProfiled() {
+        return isProfiled;
+    }
+
+    static final class ShapeNames implements Iterable<String> {
+
+        @Override
+        public Iterator<String> iterator() {
+            return Shape.ALL.stream().map(Shape::name).iterator();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package dev.dispatch.bench.workers;
+
+import dev.dispatch.bench.cluster.Cluster;
+import dev.dispatch.bench.cluster.Wait;
+import dev.dispatch.bench.peer.PeerMember;
+import dev.dispatch.bench.workers.Workload.Calls;
+import dev.dispatch.bench.workers.Workload.Pace;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import org.HdrHistogram.Recorder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The turns and the callers of a {@link Workload} at one instance, which are the same for every system. Thread-safe. */
+final class Application {
+
+    private static final Logger log = LoggerFactory.getLogger(Application.class);
+    private static final int LIGHT_LOAD = 2_000;
+    private static final int HURRY = 10;
+
+    private final Workload workload;
+    private final Recorder lateness = new Recorder(Figures.DIGITS);
+    private final Recorder calls = new Recorder(Figures.DIGITS);
+    private final AtomicLong failedCalls = new AtomicLong();
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private volatile int speed = 1;
+
+    Application(Workload workload) {
+        this.workload = workload;
+    }
+
+    Workload workload() {
+        return workload;
+    }
+
+    Device firstState(String name) {
+        Instant now = Instant.now();
+        return Device.of(name, workload.pace() == Pace.ASLEEP ? now.plus(1, ChronoUnit.DAYS) : now);
+    }
+
+    /**
+     * Takes a turn, and returns the state with the time of the next one.
+     *
+     * @param scheduledAt the system's time for this turn
+     */
+    Device turn(Device device, Instant scheduledAt) {
+        Instant now = Instant.now();
+        Instant dueAt = workload.pace() == Pace.EVERY ? scheduledAt : device.dueAt();
+        lateness.recordValue(Math.max(0, ChronoUnit.MICROS.between(dueAt, now)));
+        return device.checked(
+                switch (workload.pace()) {
+                    case OWN_PAUSE -> now.plusMillis(ThreadLocalRandom.current().nextLong(2_000, 6_000) / speed);
+                    case EVERY -> dueAt.plus(Cluster.TURN_INTERVAL);
+                    case ALWAYS_DUE -> {
+                        started.join(); // otherwise the backlog would slow down its own creation
+                        yield now;
+                    }
+                    case ONCE, ASLEEP -> now;
+                });
+    }
+
+    /** Starts the callers of an instance. A light load runs ten times as fast until {@link #settle}, so that its code gets compiled. */
+    void start(WorkerSystem system, int instance) {
+        speed = workload.workers() <= LIGHT_LOAD ? HURRY : 1;
+        started.complete(null);
+        for (int caller = instance; caller < workload.calls().callers; caller += Cluster.NODES) {
+            String name = "caller-" + caller;
+            new Thread(() -> callForever(system, name), name).start();
+        }
+    }
+
+    void settle() {
+        speed = 1;
+    }
+
+    private void callForever(WorkerSystem system, String caller) {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        for (long call = 0; ; call++) {
+            if (workload.calls().pauseMillis > 0) {
+                // Random, so that calls do not fall in step with a poll
+                Wait.sleep(Duration.ofMillis(random.nextLong(2L * workload.calls().pauseMillis) / speed));
+            }
+            long start = System.nanoTime();
+            try {
+                if (workload.calls() == Calls.UPDATE) {
+                    system.update(PeerMember.nameOf(random.nextInt(workload.workers())));
+                } else {
+                    String name = caller + "-" + call;
+                    system.enlist(name, firstState(name));
+                }
+                calls.recordValue((System.nanoTime() - start) / 1_000);
+            } catch (RuntimeException e) {
+                if (failedCalls.getAndIncrement() == 0) {
+                    log.warn("A call of {} failed; further failures in this window are only counted", caller, e);
+                }
+            }
+        }
+    }
+
+    Figures takeFigures() {
+        return new Figures(
+                lateness.getIntervalHistogram(),
+                calls.getIntervalHistogram(),
+                failedCalls.getAndSet(0),
+                Figures.partitionThreadNanos());
+    }
+}

@@ -1,0 +1,22 @@
+package dev.dispatch.bench.workers;
+
+import java.util.Map;
+
+/** An instance of a system that runs a {@link Workload}. Each of its turns calls {@link Application#turn}. */
+interface WorkerSystem {
+
+    /** Whether this instance has found the others. */
+    default boolean isReady() {
+        return true;
+    }
+
+    void enlist(String name, Device device);
+
+    default void enlist(Map<String, Device> devices) {
+        devices.forEach(this::enlist);
+    }
+
+    default void update(String name) {
+        throw new UnsupportedOperationException("Only Dispatch is measured with updates");
+    }
+}

@@ -1,0 +1,92 @@
+package dev.dispatch.bench.workers;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.bench.peer.PeerMember;
+import dev.dispatch.bench.peer.PeerOptions;
+import dev.dispatch.bench.peer.PeerServer;
+import dev.dispatch.bench.peer.TurnMetrics;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The process of an instance that runs a {@link Workload}. The benchmark steers it by {@code /start}, {@code /settle} and {@code /figures}. */
+public final class WorkersPeer implements Callable<Integer> {
+
+    /** The threads for turns of db-scheduler and JobRunr. */
+    static final int THREADS = 20;
+
+    @Mixin
+    private final PeerOptions options = new PeerOptions();
+
+    @Option(names = "--system", description = "db-scheduler or jobrunr; otherwise Dispatch")
+    private String name = "";
+
+    @Option(names = "--workload", required = true, description = "As JSON")
+    private String workload = "";
+
+    @Option(names = "--database", description = "JDBC URL, with the user")
+    private String url = "";
+
+    @Option(
+            names = "--server-ports",
+            split = ",",
+            description = "Of the HTTP server that turns call, one for each member")
+    private int[] serverPorts = {};
+
+    public static void main(String[] args) {
+        int status = new CommandLine(new WorkersPeer()).execute(args);
+        if (status != 0) {
+            System.exit(status);
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        int instance = options.members().indexOf(options.clusterPort());
+        Application application = new Application(new JsonMapper().readValue(workload, Workload.class));
+        WorkerSystem system = switch (name) {
+            case "db-scheduler" -> new DbSchedulerSystem(application, database());
+            case "jobrunr" -> new JobRunrSystem(application, database());
+            default ->
+                DispatchSystem.of(
+                        application,
+                        options.members().get(0),
+                        serverPorts.length == 0 ? null : serverPorts[instance],
+                        url.isEmpty() ? null : database());
+        };
+        PeerServer.create(options, new Member(system, application), new TurnMetrics())
+                .on("/start", () -> application.start(system, instance))
+                .on("/settle", application::settle)
+                .answer("/figures", () -> application.takeFigures().encode())
+                .start();
+        return 0;
+    }
+
+    private DataSource database() {
+        HikariDataSource database = new HikariDataSource();
+        database.setJdbcUrl(url);
+        database.setMaximumPoolSize(THREADS + 10); // and one for nearly each caller; PostgreSQL allows 100 in all
+        return database;
+    }
+
+    private record Member(WorkerSystem system, Application application) implements PeerMember {
+
+        @Override
+        public boolean isReady() {
+            return system.isReady();
+        }
+
+        @Override
+        public void enlist(int from, int count) {
+            system.enlist(IntStream.range(from, from + count)
+                    .mapToObj(PeerMember::nameOf)
+                    .collect(Collectors.toMap(name -> name, application::firstState)));
+        }
+    }
+}
