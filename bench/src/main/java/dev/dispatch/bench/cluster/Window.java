@@ -40,16 +40,19 @@ public record Window(Snapshot from, Snapshot to) {
 
     /** A quantile of the lateness of all turns. */
     public double latenessMillis(double q) {
-        return growth().histogram(LATENESS).quantile(q) * 1e3;
+        return growth().histogram(LATENESS).quantile(q, knownMax()) * 1e3;
     }
 
     /** The maximum lateness of a turn; an upper bound if only its bucket is known. */
     public double maxLatenessMillis() {
-        double hint = to.metrics().stream()
+        return growth().histogram(LATENESS).max(knownMax()) * 1e3;
+    }
+
+    private double knownMax() {
+        return to.metrics().stream()
                 .mapToDouble(metrics -> metrics.total(LATENESS + "_max"))
                 .max()
                 .orElse(Double.NaN);
-        return growth().histogram(LATENESS).max(hint) * 1e3;
     }
 
     private Metrics growth() {

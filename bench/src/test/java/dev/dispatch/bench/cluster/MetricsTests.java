@@ -48,7 +48,7 @@ class MetricsTests {
         PrometheusHistogram late = AFTER.growthSince(BEFORE).histogram("dispatch_turn_lateness_seconds");
 
         assertThat(late.count()).isEqualTo(100);
-        assertThat(late.quantile(0.5)).isEqualTo(0.05);
+        assertThat(late.quantile(0.5, Double.NaN)).isEqualTo(0.05);
     }
 
     @Test

@@ -14,24 +14,33 @@ class PrometheusHistogramTests {
 
     @Test
     void quantileIsLinearWithinBucket() {
-        assertThat(histogram.quantile(0.25)).isCloseTo(0.15, within(1e-9));
-        assertThat(histogram.quantile(0.5)).isCloseTo(0.2, within(1e-9));
-        assertThat(histogram.quantile(0.99)).isCloseTo(0.396, within(1e-9));
-        assertThat(histogram.quantile(1)).isCloseTo(0.4, within(1e-9));
+        assertThat(histogram.quantile(0.25, Double.NaN)).isCloseTo(0.15, within(1e-9));
+        assertThat(histogram.quantile(0.5, Double.NaN)).isCloseTo(0.2, within(1e-9));
+        assertThat(histogram.quantile(0.99, Double.NaN)).isCloseTo(0.396, within(1e-9));
+        assertThat(histogram.quantile(1, Double.NaN)).isCloseTo(0.4, within(1e-9));
     }
 
     @Test
     void quantileIsCappedAtLastFiniteBound() {
         PrometheusHistogram late = new PrometheusHistogram(new TreeMap<>(Map.of(30.0, 1.0, INFINITY, 10.0)));
 
-        assertThat(late.quantile(0.5)).isEqualTo(30);
+        assertThat(late.quantile(0.5, Double.NaN)).isEqualTo(30);
+    }
+
+    @Test
+    void quantileIsNeverAboveMax() {
+        PrometheusHistogram late =
+                new PrometheusHistogram(new TreeMap<>(Map.of(10.0, 0.0, 30.0, 100.0, INFINITY, 100.0)));
+
+        assertThat(late.quantile(0.5, 18)).isEqualTo(14);
+        assertThat(late.quantile(1, 18)).isEqualTo(late.max(18));
     }
 
     @Test
     void emptyHistogramHasNoQuantile() {
         PrometheusHistogram none = new PrometheusHistogram(new TreeMap<>(Map.of(0.1, 0.0, INFINITY, 0.0)));
 
-        assertThat(none.quantile(0.5)).isNaN();
+        assertThat(none.quantile(0.5, Double.NaN)).isNaN();
         assertThat(none.max(0.05)).isNaN();
     }
 
