@@ -7,6 +7,7 @@ import dev.dispatch.bench.cluster.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -84,9 +85,9 @@ public final class Bench implements Callable<Integer> {
         checkouts.forEach(checkout ->
                 build(checkout, new ProcessBuilder(checkout.resolve("bin/build").toString())));
         JvmOptions centerOptions = options.centerOptions(project);
-        Versions versions = Versions.of(project.resolve("target/dispatch.jar"), System.getProperty("java.class.path"));
+
         Ports.requireFree();
-        Map<String, String> environment = Environment.of(project, versions, centerOptions, options.peerOptions());
+        Map<String, String> environment = Environment.of(project, centerOptions, options.peerOptions());
         environment.put("windows", "%d of %d s".formatted(repeat, window.toSeconds()));
 
         Path output = options.output();
@@ -110,10 +111,11 @@ public final class Bench implements Callable<Integer> {
             BenchContext own = context.withRepeat(options.repeat(scenario.defaultRepeat()));
             sections.add(checkouts.isEmpty() ? scenario.run(own) : inTurn(scenario, own, checkouts));
             // After each scenario, so that an interrupted run leaves a report
-            new ReportWriter(output).write(new Results(environment, sections));
+            Files.writeString(
+                    Files.createDirectories(output).resolve("results.md"), MarkdownReport.of(environment, sections));
         }
-        progress.accept(MarkdownReport.of(new Results(environment, sections)));
-        progress.accept("wrote " + output.resolve("results.md") + " and results.json");
+        progress.accept(MarkdownReport.of(environment, sections));
+        progress.accept("wrote " + output.resolve("results.md"));
         boolean complete = sections.stream()
                 .flatMap(section -> section.rows().stream())
                 .noneMatch(row -> row.measurements().values().isEmpty());

@@ -26,7 +26,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, mortal, create, failover, store, read or live; default: all of these. Or workers, faults, waiting, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
+                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, faults, waiting, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -94,9 +94,9 @@ final class BenchOptions {
     @Option(
             names = "--output",
             paramLabel = "FOLDER",
-            defaultValue = "bench/results",
-            description = "Folder for results.md, results.json and logs; default: ${DEFAULT-VALUE}.")
-    private Path output = Path.of("bench/results");
+            defaultValue = "bench/target/results",
+            description = "Folder for results.md and logs; default: ${DEFAULT-VALUE}.")
+    private Path output = Path.of("bench/target/results");
 
     static Duration duration(String text) {
         Matcher duration = DURATION.matcher(text);

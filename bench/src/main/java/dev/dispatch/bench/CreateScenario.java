@@ -4,8 +4,6 @@ import dev.dispatch.bench.cluster.Cluster;
 import dev.dispatch.bench.cluster.Http;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.io.support.ClassicRequestBuilder;
@@ -13,26 +11,11 @@ import org.apache.hc.core5.http.io.support.ClassicRequestBuilder;
 /** Measures how fast heroes are created. */
 final class CreateScenario extends Scenario {
     private static final Duration WINDOW = Duration.ofSeconds(10);
+    // Until then the JIT compilers take up to half of the cores
     private static final Duration WARM_UP = Duration.ofMinutes(3);
-    private static final int MANY_CLIENTS = 64;
+    private static final int CLIENTS = 64;
     private static final int BATCH_SIZE = 100_000;
     private static final int BATCH_HEROES = 500_000;
-
-    private enum Mode {
-        ONE("1 client"),
-        MANY(MANY_CLIENTS + " clients"),
-        BATCHES("batches of 100,000");
-
-        private final String title;
-
-        Mode(String title) {
-            this.title = title;
-        }
-
-        Map<String, String> labels() {
-            return Row.labels("clients", title);
-        }
-    }
 
     CreateScenario() {
         super(
@@ -42,43 +25,27 @@ final class CreateScenario extends Scenario {
                         new Column("rate", "heroes/s", 0),
                         new Column("p50", "request p50 ms", 2),
                         new Column("p99", "request p99 ms", 2),
-                        new Column("max", "request max ms", 1),
-                        new Column("loadCores", "cores of the load generator", 2)));
+                        new Column("max", "request max ms", 1)),
+                "The load generator runs on the same cores as the centers.");
     }
 
     @Override
     List<Row> rows(BenchContext context) {
         return context.attemptAll(Row.labels("clients", "all"), () -> {
             try (Cluster cluster = context.start(context.immortalCenters())) {
-                single(cluster, MANY_CLIENTS, context.scaled(WARM_UP));
+                single(cluster, context.scaled(WARM_UP));
                 // Removes the heroes of the warm-up, so that their turns do not count
                 cluster.http().send(Http.delete(cluster.node(0).uri("/api/heroes?all=true")));
-                return Stream.of(Mode.values())
-                        .map(mode -> context.repeat(mode.labels(), () -> create(context, cluster, mode)))
-                        .toList();
+                return List.of(
+                        context.repeat(Row.labels("clients", CLIENTS), () -> single(cluster, context.scaled(WINDOW))),
+                        context.repeat(Row.labels("clients", "batches of 100,000"), () -> batches(cluster)));
             }
         });
     }
 
-    @Override
-    List<String> notes(BenchContext context) {
-        return List.of(
-                "Measured after a warm-up of %d s with 64 clients: until then the JIT compilers take up to half of the cores."
-                        .formatted(context.scaled(WARM_UP).toSeconds()),
-                "The load generator runs on the same cores as the centers.");
-    }
-
-    private static Measurements create(BenchContext context, Cluster cluster, Mode mode) {
-        return switch (mode) {
-            case ONE -> single(cluster, 1, context.scaled(WINDOW));
-            case MANY -> single(cluster, MANY_CLIENTS, context.scaled(WINDOW));
-            case BATCHES -> batches(cluster);
-        };
-    }
-
-    private static Measurements single(Cluster cluster, int clients, Duration window) {
+    private static Measurements single(Cluster cluster, Duration window) {
         return LoadGenerator.measure(
-                clients,
+                CLIENTS,
                 window,
                 call -> ClassicRequestBuilder.post(cluster.node(call).uri("/api/heroes"))
                         .setEntity("{}", ContentType.APPLICATION_JSON)

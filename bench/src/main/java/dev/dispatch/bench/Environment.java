@@ -13,11 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The machine, versions and options of a run. */
+/** The machine, commit and options of a run. */
 final class Environment {
     private Environment() {}
 
-    static Map<String, String> of(Path project, Versions versions, JvmOptions centers, JvmOptions peers) {
+    static Map<String, String> of(Path project, JvmOptions centers, JvmOptions peers) {
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put(
                 "date",
@@ -34,10 +34,9 @@ final class Environment {
         facts.put("system", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("JDK", System.getProperty("java.vm.name") + " " + System.getProperty("java.runtime.version"));
         facts.put("Dispatch", commit(project));
-        facts.put("Hazelcast", versions.hazelcast());
-        facts.put("Pekko", versions.pekko());
-        facts.put("JVM options of Dispatch", centers.toString());
-        facts.put("JVM options of peers", peers.toString());
+
+        facts.put("JVM options", centers.toString());
+        facts.put("JVM options of pekko and scheduler", peers.toString());
         return facts;
     }
 

@@ -13,9 +13,7 @@ final class FailoverScenario extends Scenario {
                 "failover",
                 "One of three centers is killed or shuts down gracefully, then a new one joins; immortal heroes.",
                 List.of(
-                        new Column("detection", "detected after s", 2),
                         new Column("latest", "latest turn s", 2),
-                        new Column("gap", "takeover gap s", 2),
                         new Column("lost", "heroes lost", 0),
                         new Column("wentBack", "heroes with fewer turns", 0),
                         new Column("wrong", "heroes with lost or double turns", 0),
@@ -28,7 +26,7 @@ final class FailoverScenario extends Scenario {
                         new Column("joinLatest", "latest turn during join s", 2)),
                 "Latest turn: maximum lateness of all turns that the remaining centers took after the shutdown, including the"
                         + " heroes that moved; an upper bound where only the histogram bucket is known.",
-                "Detected: time of the event CENTER_LOST or CENTER_LEFT. Backups are checked once a second.",
+                " Backups are checked once a second.",
                 "Times of the new center count from the start of its process, which takes most of them.");
     }
 

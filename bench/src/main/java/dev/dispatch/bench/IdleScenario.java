@@ -12,12 +12,9 @@ import java.util.Map;
 final class IdleScenario extends Scenario {
     private static final int HEROES = 20;
     // In the first minutes the JIT compilers use more than the center itself
-    private static final Duration FIRST_WAIT = Duration.ofSeconds(30);
-    private static final Duration WARM_UP = Duration.ofMinutes(3);
-    private static final Duration WINDOW = Duration.ofSeconds(40);
 
-    /** The labels of the row for the requirement. */
-    static final Map<String, String> WARM = labels("four minutes");
+    private static final Duration WARM_UP = Duration.ofMinutes(4);
+    private static final Duration WINDOW = Duration.ofSeconds(40);
 
     IdleScenario() {
         super(
@@ -30,22 +27,16 @@ final class IdleScenario extends Scenario {
 
     @Override
     List<Row> rows(BenchContext context) {
-        return context.attemptAll(labels("all"), () -> {
+        Map<String, String> labels = Row.labels("heroes", HEROES);
+        return context.attemptAll(labels, () -> {
             try (Cluster cluster = context.start(context.immortalCenters())) {
                 for (int hero = 0; hero < HEROES; hero++) {
                     cluster.http().send(Http.post(cluster.node(hero).uri("/api/heroes"), "{}"));
                 }
-                Wait.sleep(context.scaled(FIRST_WAIT));
-                Row early = Row.ofOne(labels("half a minute"), measure(context, cluster));
-                context.log(early.labels(), early.measurements());
                 Wait.sleep(context.scaled(WARM_UP));
-                return List.of(early, context.repeat(WARM, () -> measure(context, cluster)));
+                return List.of(context.repeat(labels, () -> measure(context, cluster)));
             }
         });
-    }
-
-    private static Map<String, String> labels(String after) {
-        return Row.labels("heroes", HEROES, "after", after);
     }
 
     private static Measurements measure(BenchContext context, Cluster cluster) {

@@ -45,17 +45,15 @@ final class LoadGenerator {
      * Runs the load.
      *
      * @param requests creates the request with a number, counted from 0 over all clients
-     * @return the rate, percentiles of the response time, and the cores that this process used
+     * @return the rate, and percentiles of the response time
      */
     static Measurements measure(int clients, Duration time, LongFunction<ClassicHttpRequest> requests) {
-        Duration cpuBefore = cpu();
+
         try (CloseableHttpClient http = client(clients)) {
             LoadGenerator load = new LoadGenerator(http, requests, time);
             load.run(clients);
             double seconds = (System.nanoTime() - load.start) / 1e9;
-            return percentiles(load.micros)
-                    .with("rate", load.micros.getTotalCount() / seconds)
-                    .with("loadCores", cpu().minus(cpuBefore).toNanos() / 1e9 / seconds);
+            return percentiles(load.micros).with("rate", load.micros.getTotalCount() / seconds);
         } catch (IOException e) {
             throw new BenchException("cannot close the connections: " + e.getMessage(), e);
         }
@@ -119,10 +117,5 @@ final class LoadGenerator {
             throw new BenchException("%s answered %d: %s".formatted(request.getRequestUri(), response.getCode(), body));
         }
         return null;
-    }
-
-    /** The processor time that this process has used. */
-    static Duration cpu() {
-        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
     }
 }

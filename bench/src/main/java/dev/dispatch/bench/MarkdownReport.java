@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 final class MarkdownReport {
     private MarkdownReport() {}
 
-    static String of(Results results) {
+    static String of(Map<String, String> environment, List<ReportSection> sections) {
         List<String> lines = new ArrayList<>(List.of("# Benchmark of Dispatch", ""));
-        results.environment().forEach((key, value) -> lines.add("- %s: %s".formatted(key, value)));
+        environment.forEach((key, value) -> lines.add("- %s: %s".formatted(key, value)));
         lines.addAll(List.of("", "Each value is the median of its windows or runs."));
-        results.sections().forEach(section -> lines.addAll(lines(section)));
+        sections.forEach(section -> lines.addAll(lines(section)));
         return String.join("\n", lines) + "\n";
     }
 

@@ -1,6 +1,5 @@
 package dev.dispatch.bench;
 
-import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,7 @@ import java.util.stream.Collectors;
  *
  * @param values by the key of the column; only finite ones
  */
-record Measurements(@JsonValue Map<String, Double> values) {
+record Measurements(Map<String, Double> values) {
 
     Measurements() {
         this(Map.of());

@@ -28,10 +28,11 @@ final class RestartScenario extends Scenario {
                         new Column("running", "turns running", 0),
                         new Column("lost", "turns lost and begun again", 0),
                         new Column("again", "the last of them after s", 2),
+                        new Column("againP90", "in 9 of 10 runs", 2),
                         new Column("againWorst", "worst", 2),
                         new Column("request", "its request arrived after s", 2),
                         new Column("requestWorst", "worst", 2),
-                        new Column("latest", "latest other turn s", 2),
+                        new Column("latest", "latest turn that was not lost s", 2),
                         new Column("latestWorst", "worst", 2),
                         new Column("joinLatest", "latest turn during join s", 2),
                         new Column("joinLatestWorst", "worst", 2),
@@ -84,7 +85,7 @@ final class RestartScenario extends Scenario {
         }
         kind.shutDown(node);
         node.awaitEnd(LIMIT);
-        double end = secondsSince(start);
+        double end = Wait.secondsSince(start);
         waiting.awaitTurns();
         TurnChecker.Figures figures = checker.takeFigures();
         return new Measurements()
@@ -100,7 +101,7 @@ final class RestartScenario extends Scenario {
         Cluster cluster = waiting.cluster();
         long start = System.nanoTime();
         cluster.awaitReady(cluster.restart(victim));
-        double whole = secondsSince(start);
+        double whole = Wait.secondsSince(start);
         waiting.awaitTurns();
         // Migrations may have begun after the first check
         cluster.nodes().forEach(cluster::awaitReady);
@@ -117,10 +118,8 @@ final class RestartScenario extends Scenario {
         for (String key : List.of("again", "request", "latest", "joinLatest")) {
             worst = worst.with(key + "Worst", row.values(key).max().orElse(Double.NaN));
         }
-        return row.with(worst);
-    }
-
-    private static double secondsSince(long start) {
-        return (System.nanoTime() - start) / 1e9;
+        double[] again = row.values("again").sorted().toArray();
+        return row.with(
+                again.length == 0 ? worst : worst.with("againP90", again[(int) Math.ceil(0.9 * again.length) - 1]));
     }
 }

@@ -1,6 +1,5 @@
 package dev.dispatch.bench;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +14,7 @@ import java.util.stream.DoubleStream;
  * @param runs each run; empty if there was only one measurement
  * @param note such as why there are no measurements; may be empty
  */
-record Row(
-        Map<String, String> labels,
-        @JsonProperty("figures") Measurements measurements,
-        List<Measurements> runs,
-        String note) {
+record Row(Map<String, String> labels, Measurements measurements, List<Measurements> runs, String note) {
 
     /** A row with the medians of some runs. */
     static Row ofRuns(Map<String, String> labels, List<Measurements> runs) {

@@ -16,7 +16,6 @@ final class Scenarios {
             new StartScenario(),
             new IdleScenario(),
             new SteadyScenario(),
-            new MortalScenario(),
             new CreateScenario(),
             new FailoverScenario(),
             new StoreScenario(),

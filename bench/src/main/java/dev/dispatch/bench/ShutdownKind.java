@@ -4,32 +4,21 @@ import dev.dispatch.bench.cluster.Node;
 
 /** The ways to end a center. */
 enum ShutdownKind {
-    KILL("kill -9", "CENTER_LOST") {
-        @Override
-        void shutDown(Node node) {
-            node.kill();
-        }
-    },
-    STOP("graceful stop", "CENTER_LEFT") {
-        @Override
-        void shutDown(Node node) {
-            node.terminate();
-        }
-    };
+    KILL("kill -9"),
+    STOP("graceful stop");
 
     private final String title;
-    private final String event;
 
-    ShutdownKind(String title, String event) {
+    ShutdownKind(String title) {
         this.title = title;
-        this.event = event;
     }
 
-    abstract void shutDown(Node node);
-
-    /** The type of the event that reports it. */
-    String event() {
-        return event;
+    void shutDown(Node node) {
+        if (this == KILL) {
+            node.kill();
+        } else {
+            node.terminate();
+        }
     }
 
     @Override

@@ -105,7 +105,7 @@ final class SteadyScenario extends Scenario {
     }
 
     /** The measurements of a window. */
-    static Measurements measurements(Window window, Size size) {
+    private static Measurements measurements(Window window, Size size) {
         double due = size.heroes() / (double) Cluster.TURN_INTERVAL.toSeconds();
         return new Measurements()
                 .with("turns", window.turnsPerSecond())

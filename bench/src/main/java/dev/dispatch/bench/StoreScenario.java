@@ -5,20 +5,18 @@ import dev.dispatch.bench.cluster.DispatchCenters;
 import dev.dispatch.bench.cluster.HeroCreation;
 import dev.dispatch.bench.cluster.HeroStore;
 import dev.dispatch.bench.cluster.Metrics;
+import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.PostgresqlStore;
-import dev.dispatch.bench.cluster.Snapshot;
 import dev.dispatch.bench.cluster.Wait;
-import dev.dispatch.bench.cluster.Window;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.DoubleAccumulator;
-import java.util.stream.Stream;
 
 /** Measures what a store costs, and how fast heroes come back from it. */
 final class StoreScenario extends Scenario {
-    private static final Duration WARM_UP = Duration.ofSeconds(40);
+    // Then heroes of all ages exist
+    private static final Duration WARM_UP = Duration.ofMinutes(2);
     private static final Duration LIMIT = Duration.ofMinutes(3);
     // Of a million, some 9,000 would fall each second
     private static final long MAX_MORTALS = 100_000;
@@ -34,26 +32,10 @@ final class StoreScenario extends Scenario {
                         new Column("ready", "cold start: ready after s", 1),
                         new Column("restored", "… and all heroes back after s more", 1),
                         new Column("missing", "heroes missing", 0),
-                        new Column("turns", "turns/s", 0),
-                        new Column("cores", "cores", 2),
-                        new Column("cpu", "CPU µs per turn", 2),
-                        new Column("p99", "late p99 ms", 0),
-                        new Column("latest", "latest ms", 0),
-                        new Column("oldest", "oldest unsaved change s", 2),
-                        new Column("killed", "latest turn after kill -9 of one s", 2)),
+                        new Column("oldest", "oldest unsaved change s", 2)),
                 "Batch: one request for all heroes, until less than 0.1 % of them have an unsaved change. Then all centers are killed at once"
                         + " with kill -9 and started again: the cold start.",
-                "Cores: the three centers, without PostgreSQL. Oldest unsaved change: the largest of values taken once a second.");
-    }
-
-    @Override
-    List<String> notes(BenchContext context) {
-        return Stream.concat(
-                        super.notes(context).stream(),
-                        Stream.of(
-                                "Immortal heroes are measured %d seconds after the last creation; mortal ones as in the scenario mortal."
-                                        .formatted(context.scaled(WARM_UP).toSeconds())))
-                .toList();
+                "Oldest unsaved change: the largest of values taken once a second, while a batch of new heroes replaces the fallen ones.");
     }
 
     @Override
@@ -72,7 +54,7 @@ final class StoreScenario extends Scenario {
                         try (HeroStore store = each) {
                             return mortal
                                     ? mortal(context, labels, store, size)
-                                    : immortal(context, labels, store, size);
+                                    : Row.ofOne(labels, batchAndColdStart(context, labels, store, size));
                         }
                     }));
                 }
@@ -81,36 +63,32 @@ final class StoreScenario extends Scenario {
         return rows;
     }
 
-    private static Row immortal(BenchContext context, Map<String, String> labels, HeroStore store, Size size) {
-        Measurements batch = batchAndColdStart(context, labels, store, size);
-        try (Cluster cluster = context.start(context.immortalCenters().with(store.empty()))) {
-            HeroCreation.run(cluster, size.heroes()).requireComplete();
-            Wait.sleep(context.scaled(WARM_UP));
-            Row row = context.repeat(labels, () -> measure(context, cluster, size));
-            Measurements killed = new FailoverRun(cluster, 0, size).run(ShutdownKind.KILL);
-            return row.with(batch)
-                    .with(new Measurements().with("killed", killed.values().getOrDefault("latest", Double.NaN)));
-        }
-    }
-
     private static Row mortal(BenchContext context, Map<String, String> labels, HeroStore store, Size size) {
         try (Cluster cluster = context.start(context.mortalCenters().with(store.empty()))) {
             HeroCreation.run(cluster, size.heroes()).requireComplete();
-            MortalScenario.replaceFallen(cluster, size.heroes(), context.scaled(MortalScenario.SETTLING), () -> {});
-            return context.repeat(labels, () -> measure(context, cluster, size));
+            replaceFallen(cluster, size, context.scaled(WARM_UP));
+            return context.repeat(labels, () -> replaceFallen(cluster, size, context.window()));
         }
     }
 
-    private static Measurements measure(BenchContext context, Cluster cluster, Size size) {
-        DoubleAccumulator oldest = new DoubleAccumulator(Math::max, 0);
-        Snapshot from = cluster.snapshot();
-        MortalScenario.replaceFallen(
-                cluster,
-                size.heroes(),
-                context.window(),
-                () -> oldest.accumulate(largest(cluster, "dispatch_store_oldest_unsaved_seconds")));
-        return SteadyScenario.measurements(new Window(from, cluster.snapshot()), size)
-                .with("oldest", oldest.get());
+    /** Once a second, creates as many heroes as are missing, and looks at the oldest unsaved change. */
+    private static Measurements replaceFallen(Cluster cluster, Size size, Duration time) {
+        double oldest = 0;
+        long start = System.nanoTime();
+        for (long second = 0; System.nanoTime() - start < time.toNanos(); second++) {
+            Node node = cluster.node(second);
+            long missing = size.heroes()
+                    - cluster.http()
+                            .json(node.uri("/api/cluster"))
+                            .path("heroes")
+                            .asLong();
+            if (missing > 0) {
+                cluster.http().send(cluster.system().creationRequest(node, 0, (int) missing));
+            }
+            oldest = Math.max(oldest, largest(cluster, "dispatch_store_oldest_unsaved_seconds"));
+            Wait.sleepUntil(start + Duration.ofSeconds(second + 1).toNanos());
+        }
+        return new Measurements().with("oldest", oldest);
     }
 
     private static Measurements batchAndColdStart(
@@ -125,19 +103,19 @@ final class StoreScenario extends Scenario {
                     LIMIT,
                     () -> sum(cluster, "dispatch_heroes") == size.heroes()
                             && sum(cluster, "dispatch_store_unsaved") <= size.heroes() * MAX_UNSAVED);
-            measurements = measurements.with("stored", secondsSince(start));
+            measurements = measurements.with("stored", Wait.secondsSince(start));
         }
         if (store.name().equals("none")) {
             return measurements;
         }
         long exec = System.nanoTime();
         try (Cluster cluster = context.start(centers)) {
-            double ready = secondsSince(exec);
+            double ready = Wait.secondsSince(exec);
             long start = System.nanoTime();
             Wait.isTrueWithin(LIMIT, Duration.ofMillis(100), () -> sum(cluster, "dispatch_heroes") >= size.heroes());
             measurements = measurements
                     .with("ready", ready)
-                    .with("restored", secondsSince(start))
+                    .with("restored", Wait.secondsSince(start))
                     .with("missing", size.heroes() - sum(cluster, "dispatch_heroes"));
         }
         context.log(labels, measurements);
@@ -153,9 +131,5 @@ final class StoreScenario extends Scenario {
                 .mapToDouble(metrics -> metrics.total(gauge))
                 .max()
                 .orElseThrow();
-    }
-
-    private static double secondsSince(long start) {
-        return (System.nanoTime() - start) / 1e9;
     }
 }

@@ -3,29 +3,20 @@ package dev.dispatch.bench;
 import static dev.dispatch.bench.Row.labels;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 class ReportTests {
-    private final Results results = new Results(
-            Map.of("JDK", "17"),
-            List.of(new ReportSection(
-                    "steady",
-                    "The same work for all.",
-                    List.of(new Column("cores", "cores", 2), new Column("cpu", "CPU µs per turn", 1)),
-                    List.of(
-                            row("dispatch", 1.2, 10),
-                            row("pekko", 2, 50),
-                            row("pekko-remember", 2, 100),
-                            Row.failed(labels("heroes", "1m", "contestant", "scheduler"), "only 7 heroes created")),
-                    List.of("A note."))));
+    private final List<ReportSection> sections = List.of(new ReportSection(
+            "steady",
+            "The same work for all.",
+            List.of(new Column("cores", "cores", 2), new Column("cpu", "CPU µs per turn", 1)),
+            List.of(
+                    row("dispatch", 1.2, 10),
+                    row("pekko", 2, 50),
+                    Row.failed(labels("heroes", "1m", "contestant", "scheduler"), "only 7 heroes created")),
+            List.of("A note.")));
 
     private static Row row(String system, double cores, double cpu) {
         Measurements measurements = new Measurements().with("cores", cores).with("cpu", cpu);
@@ -34,7 +25,7 @@ class ReportTests {
 
     @Test
     void markdownHasOneTablePerScenario() {
-        assertThat(MarkdownReport.of(results))
+        assertThat(MarkdownReport.of(Map.of("JDK", "17"), sections))
                 .contains(
                         "- JDK: 17",
                         "| heroes | contestant | cores | CPU µs per turn | note |",
@@ -42,18 +33,6 @@ class ReportTests {
                         "| 1m | dispatch | 1.20 | 10.0 |  |",
                         "| 1m | scheduler | – | – | only 7 heroes created |",
                         "- A note.");
-    }
-
-    @Test
-    void jsonContainsEachRun(@TempDir Path folder) throws IOException {
-        new ReportWriter(folder).write(results);
-
-        JsonNode row = new JsonMapper()
-                .readTree(Files.readString(folder.resolve("results.json")))
-                .at("/sections/0/rows/0");
-        assertThat(row.at("/labels/contestant").asString()).isEqualTo("dispatch");
-        assertThat(row.at("/figures/cores").asDouble()).isEqualTo(1.2);
-        assertThat(row.at("/runs/0/cpu").asDouble()).isEqualTo(10);
     }
 
     @Test

@@ -7,6 +7,11 @@ import java.util.function.BooleanSupplier;
 public final class Wait {
     private Wait() {}
 
+    /** The time since one of {@link System#nanoTime()}. */
+    public static double secondsSince(long start) {
+        return (System.nanoTime() - start) / 1e9;
+    }
+
     public static void sleep(Duration time) {
         sleepUntil(System.nanoTime() + time.toNanos());
     }

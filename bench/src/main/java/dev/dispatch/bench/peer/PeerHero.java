@@ -19,19 +19,16 @@ public final class PeerHero {
     private int rests;
 
     /** Takes the next turn. */
-    public TurnOutcome takeTurn(RandomGenerator random) {
+    public void takeTurn(RandomGenerator random) {
         if (random.nextDouble() < REST_PROBABILITY) {
             rests++;
             health = Math.min(FULL_HEALTH, health + points(MAX_RECOVERY, random));
-            return TurnOutcome.RESTED;
-        }
-        if (random.nextDouble() < WIN_PROBABILITY) {
+        } else if (random.nextDouble() < WIN_PROBABILITY) {
             won++;
-            return TurnOutcome.WON;
+        } else {
+            lost++;
+            health -= points(MAX_WOUND, random);
         }
-        lost++;
-        health -= points(MAX_WOUND, random);
-        return TurnOutcome.LOST;
     }
 
     /** The number of turns taken. */

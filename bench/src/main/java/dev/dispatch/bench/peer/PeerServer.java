@@ -32,7 +32,7 @@ public final class PeerServer {
         PeerServer server = new PeerServer(http, member);
         http.createContext("/ready", exchange -> respond(exchange, server.ready()));
         http.createContext("/heroes", exchange -> respond(exchange, server.enlist(exchange)));
-        return server.answer("/metrics", () -> PrometheusText.of(metrics));
+        return server.answer("/metrics", metrics::prometheusText);
     }
 
     /** Adds a route that returns a text. */

@@ -51,6 +51,7 @@ final class HeroEntity {
 
     private void takeTurn() {
         long late = System.nanoTime() - enlistedAt - interval * (hero.turns() + 1);
-        metrics.record(hero.takeTurn(ThreadLocalRandom.current()), TimeUnit.NANOSECONDS.toMillis(late));
+        hero.takeTurn(ThreadLocalRandom.current());
+        metrics.record(TimeUnit.NANOSECONDS.toMillis(late));
     }
 }

@@ -50,9 +50,8 @@ final class HeroTask
         if (metrics == null) {
             throw new IllegalStateException(name + " runs outside a member");
         }
-        metrics.record(
-                hero.takeTurn(ThreadLocalRandom.current()),
-                System.currentTimeMillis() - enlistedAt - interval * hero.turns());
+        hero.takeTurn(ThreadLocalRandom.current());
+        metrics.record(System.currentTimeMillis() - enlistedAt - interval * hero.turns());
     }
 
     @Override

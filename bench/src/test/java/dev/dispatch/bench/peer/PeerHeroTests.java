@@ -15,12 +15,14 @@ class PeerHeroTests {
 
     @Test
     void outcomesFollowTheProbabilities() {
-        int[] outcomes = new int[TurnOutcome.values().length];
+
         for (int turn = 0; turn < TURNS; turn++) {
-            outcomes[hero.takeTurn(random).ordinal()]++;
+            hero.takeTurn(random);
         }
-        assertThat(outcomes[TurnOutcome.RESTED.ordinal()]).isCloseTo(TURNS / 4, within(TURNS / 100));
-        assertThat(outcomes[TurnOutcome.WON.ordinal()]).isCloseTo(TURNS * 3 / 8, within(TURNS / 100));
+        int won = hero.save()[1];
+        int rests = hero.save()[3];
+        assertThat(rests).isCloseTo(TURNS / 4, within(TURNS / 100));
+        assertThat(won).isCloseTo(TURNS * 3 / 8, within(TURNS / 100));
         assertThat(hero.turns()).isEqualTo(TURNS);
     }
 

@@ -1,8 +1,0 @@
-package dev.dispatch.bench.peer;
-
-/** The outcome of a turn. */
-public enum TurnOutcome {
-    WON,
-    LOST,
-    RESTED
-}
