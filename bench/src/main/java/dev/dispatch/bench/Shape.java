@@ -39,7 +39,7 @@ record Shape(String name, String title, List<String> peers, List<String> columns
                     new Workload(20_000, OWN_PAUSE)),
             of(
                     "one-time",
-                    "Callers enlist one worker after the other, which finishes in its first turn.",
+                    "Callers enlist one worker after the other, which finishes in its first turn. At most 9,000 wait for it.",
                     ONE_TIME_PEERS,
                     TURNS + " calls failed",
                     new Workload(0, ONCE, 1, Calls.ENLIST)),

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Recorder;
@@ -22,11 +23,15 @@ final class Application {
     private static final int LIGHT_LOAD = 2_000;
     private static final int HURRY = 10;
 
+    /** How far the callers of an instance may be ahead of its turns. Otherwise a cheap enlist would take the cores from the turns. */
+    private static final int MAX_AHEAD = 3_000;
+
     private final Workload workload;
     private final Recorder lateness = new Recorder(Figures.DIGITS);
     private final Recorder calls = new Recorder(Figures.DIGITS);
     private final AtomicLong failedCalls = new AtomicLong();
     private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final Semaphore ahead = new Semaphore(MAX_AHEAD);
     private volatile int speed = 1;
 
     Application(Workload workload) {
@@ -59,7 +64,11 @@ final class Application {
                         started.join(); // otherwise the backlog would slow down its own creation
                         yield now;
                     }
-                    case ONCE, ASLEEP -> now;
+                    case ONCE -> {
+                        ahead.release();
+                        yield now;
+                    }
+                    case ASLEEP -> now;
                 });
     }
 
@@ -84,6 +93,9 @@ final class Application {
                 // Random, so that calls do not fall in step with a poll
                 Wait.sleep(Duration.ofMillis(random.nextLong(2L * workload.calls().pauseMillis) / speed));
             }
+            if (workload.pace() == Pace.ONCE) {
+                ahead.acquireUninterruptibly();
+            }
             long start = System.nanoTime();
             try {
                 if (workload.calls() == Calls.UPDATE) {
@@ -94,6 +106,7 @@ final class Application {
                 }
                 calls.recordValue((System.nanoTime() - start) / 1_000);
             } catch (RuntimeException e) {
+                ahead.release();
                 if (failedCalls.getAndIncrement() == 0) {
                     log.warn("A call of {} failed; further failures in this window are only counted", caller, e);
                 }
