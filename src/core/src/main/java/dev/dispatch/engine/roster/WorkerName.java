@@ -37,7 +37,7 @@ public record WorkerName(String value) {
             throw new IllegalArgumentException(
                     "A name has at most " + MAX_LENGTH + " characters, but this one has " + length);
         }
-        String rest = ALLOWED.matcher(value).replaceFirst("");
+        String rest = isPlain(value) ? "" : ALLOWED.matcher(value).replaceFirst("");
         if (!rest.isEmpty()) {
             throw new IllegalArgumentException(
                     "A name has no control, format or line-separating characters, but this one has U+%04X"
@@ -52,7 +52,22 @@ public record WorkerName(String value) {
 
     /** Like {@link #normalize}, with one space for each run of blanks, as in the names of new workers. */
     public static String withSpaces(String name) {
-        return BLANKS.matcher(normalize(name)).replaceAll(" ").strip();
+        return isPlain(name)
+                ? name
+                : BLANKS.matcher(normalize(name)).replaceAll(" ").strip();
+    }
+
+    /** Whether a name has only visible ASCII characters, and single spaces between them. Such a name needs no regular expression. */
+    private static boolean isPlain(String name) {
+        char previous = ' ';
+        for (int place = 0; place < name.length(); place++) {
+            char next = name.charAt(place);
+            if (next < ' ' || next > '~' || (next == ' ' && previous == ' ')) {
+                return false;
+            }
+            previous = next;
+        }
+        return previous != ' ';
     }
 
     /** The names that a worker may have if somebody looks for this one: first as given, then that of a new worker. */
