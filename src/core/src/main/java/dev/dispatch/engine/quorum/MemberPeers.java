@@ -136,7 +136,8 @@ final class MemberPeers implements Peers {
     public CompletionStage<?> retire(long term) {
         return CompletableFuture.allOf(
                         kinds.stream().map(kind -> kind.rosters().retire(term)).toArray(CompletableFuture[]::new))
-                .orTimeout(TIMEOUT.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS);
+                .orTimeout(TIMEOUT.multipliedBy(5).toMillis(), TimeUnit.MILLISECONDS)
+                .whenCompleteAsync((done, failure) -> {}); // leaves the thread that reads the network
     }
 
     /** Runs at the member that is asked. */

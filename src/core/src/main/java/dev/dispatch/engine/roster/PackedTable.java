@@ -8,6 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,27 +75,31 @@ class PackedTable {
         return bucket == null || offset < 0 ? null : read(bucket, offset, (byte) low);
     }
 
-    /** Adds a row, or replaces that of its key. */
+    /** Adds a row, or replaces that of its key. Copies its bucket. */
     void put(Row row) {
         remove(row.high(), row.low());
         byte key = (byte) row.low();
         byte[] before = buckets.getOrDefault(key, new byte[0]);
         byte[] bucket = Arrays.copyOf(before, before.length + width);
+        add(row, bucket, before.length);
+        buckets.put(key, bucket);
+        if (bucket.length / width > layout.bucketRows()) {
+            Row oldest = Collections.min(rows(key, bucket), BY_AGE);
+            remove(oldest.high(), oldest.low());
+        }
+    }
+
+    private void add(Row row, byte[] bucket, int start) {
         long units = -Math.floorDiv(-row.at(), layout.unitMillis());
-        int offset = write(bucket, before.length, Long.BYTES, row.high());
+        int offset = write(bucket, start, Long.BYTES, row.high());
         offset = write(bucket, offset, layout.lowBytes(), row.low() >> Byte.SIZE);
         offset = write(bucket, offset, layout.timeBytes(), units);
         write(bucket, offset, layout.valueBytes(), row.value());
-        buckets.put(key, bucket);
         size++;
         long at = units * layout.unitMillis();
         isLatestRemoved &= at < latestAt;
         latestAt = Math.max(latestAt, at);
         oldestAt = Math.min(oldestAt, at);
-        if (bucket.length / width > layout.bucketRows()) {
-            Row oldest = Collections.min(rows(key, bucket), BY_AGE);
-            remove(oldest.high(), oldest.low());
-        }
     }
 
     void remove(long high, long low) {
@@ -107,13 +115,29 @@ class PackedTable {
     }
 
     /** Adds the rows of another replica. Of two rows with one key, the higher value stays, and then the later time. */
-    void addAll(PackedTable other) {
-        for (Row row : other.rows()) {
-            Row own = find(row.high(), row.low());
-            if (own == null || BY_VALUE.compare(own, row) < 0) {
-                put(row);
+    void addAll(Stream<Row> others) {
+        Map<Byte, List<Row>> byBucket = Stream.concat(rows().stream(), others)
+                .collect(Collectors.toMap(
+                        row -> new UUID(row.high(), row.low()), row -> row, BinaryOperator.maxBy(BY_VALUE)))
+                .values()
+                .stream()
+                .collect(Collectors.groupingBy(row -> (byte) row.low()));
+        buckets.clear();
+        size = 0;
+        oldestAt = Long.MAX_VALUE;
+        latestAt = Long.MIN_VALUE;
+        isLatestRemoved = false;
+        byBucket.forEach((key, rows) -> {
+            List<Row> kept = rows.stream()
+                    .sorted(BY_AGE.reversed())
+                    .limit(layout.bucketRows())
+                    .toList();
+            byte[] bucket = new byte[kept.size() * width];
+            for (int place = 0; place < kept.size(); place++) {
+                add(kept.get(place), bucket, place * width);
             }
-        }
+            buckets.put(key, bucket);
+        });
     }
 
     /** Drops rows whose time is over, each up to a thirtieth of its retention late. Cheap between two steps. */

@@ -3,6 +3,7 @@ package dev.dispatch.engine.roster;
 import dev.dispatch.engine.roster.PackedTable.Row;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,18 +36,16 @@ final class ProcessedCommands extends PackedTable {
 
     /** Records an answer, and returns it. */
     int record(UUID command, int value, long now) {
-        put(command, now, value);
+        put(row(command, now, value));
         expire(now);
         return value;
     }
 
     void load(List<UUID> ids, long[] times, int[] values) {
-        for (int i = 0; i < times.length; i++) {
-            put(ids.get(i), times[i], values[i]);
-        }
+        addAll(IntStream.range(0, times.length).mapToObj(i -> row(ids.get(i), times[i], values[i])));
     }
 
-    private void put(UUID command, long at, int value) {
-        put(new Row(command.getMostSignificantBits(), command.getLeastSignificantBits(), at, value));
+    private static Row row(UUID command, long at, int value) {
+        return new Row(command.getMostSignificantBits(), command.getLeastSignificantBits(), at, value);
     }
 }

@@ -386,7 +386,7 @@ public abstract class Roster {
         placements.load(latest.epoch(), latest.all());
         for (Roster side : List.of(a, b)) {
             tombstones.forEach((cause, each) -> each.addAll(side.tombstones(cause)));
-            processed.addAll(side.processed);
+            processed.addAll(side.processed.rows().stream());
             addMerged(side);
         }
         changes = ChangeLog.merge(a.changes, b.changes);

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,6 +158,10 @@ sealed interface Tombstones {
         private final PackedTable table = new PackedTable(LAYOUT);
 
         private record Hash(long high, long low) {
+            Row row(long at, long enlistedAt) {
+                return new Row(high, low, at, enlistedAt);
+            }
+
             static Hash of(byte[] bytes) {
                 return new Hash(ByteBuffer.wrap(bytes).getLong(), Byte.toUnsignedLong(bytes[Long.BYTES]));
             }
@@ -176,11 +181,7 @@ sealed interface Tombstones {
 
         @Override
         public void put(String name, Tombstone tombstone) {
-            put(Hash.of(name), tombstone.at(), tombstone.enlistedAt());
-        }
-
-        private void put(Hash hash, long at, long enlistedAt) {
-            table.put(new Row(hash.high(), hash.low(), at, enlistedAt));
+            table.put(Hash.of(name).row(tombstone.at(), tombstone.enlistedAt()));
         }
 
         @Override
@@ -201,7 +202,7 @@ sealed interface Tombstones {
 
         @Override
         public void addAll(Tombstones other) {
-            table.addAll(((Hashed) other).table);
+            table.addAll(((Hashed) other).table.rows().stream());
         }
 
         @Override
@@ -234,9 +235,9 @@ sealed interface Tombstones {
 
         @Override
         public void load(TombstoneColumns columns) {
-            for (int i = 0; i < columns.names().length; i++) {
-                put(Hash.of(HEX.parseHex(columns.names()[i])), columns.at()[i], columns.enlistedAt()[i]);
-            }
+            table.addAll(IntStream.range(0, columns.names().length)
+                    .mapToObj(i ->
+                            Hash.of(HEX.parseHex(columns.names()[i])).row(columns.at()[i], columns.enlistedAt()[i])));
         }
     }
 }

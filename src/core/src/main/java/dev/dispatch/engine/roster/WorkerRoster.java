@@ -41,7 +41,7 @@ public final class WorkerRoster extends Roster {
 
     private static final long UNTIL_FIRST_HOME = NEVER - 1;
 
-    /** Of the turns that a worker takes within this time, the store gets only the last one. */
+    /** The turns of a worker are saved at most once in this period. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
     /** The heap for one copy of a worker without its name and state, and for a trace or a failure. */
@@ -729,7 +729,7 @@ public final class WorkerRoster extends Roster {
         }
     }
 
-    /** The same as a backup replays it, or for a caller that asks {@link #nextDueAt} itself. */
+    /** An exchange without a watcher, as a backup replays it. */
     public Answer exchange(Exchange exchange) {
         return exchange(exchange, null);
     }

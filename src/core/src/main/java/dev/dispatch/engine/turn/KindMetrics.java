@@ -86,7 +86,7 @@ final class KindMetrics {
     }
 
     /**
-     * Expected once a second.
+     * Expected once a second while the kind has work, and now and then at rest.
      *
      * @param waitMillis how long the oldest due turn has been unable to begin
      * @param obstacle the probable reason if turns are late; null if none is known

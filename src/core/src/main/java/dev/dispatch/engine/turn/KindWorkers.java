@@ -361,8 +361,7 @@ public class KindWorkers<S> implements Workers<S> {
     private WorkerRoster.Update attempt(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
         WorkerSnapshot worker = snapshot(name);
         if (worker != null && WorkerEntry.of(worker).heldUntil() > clock.millis()) {
-            // A caller at another instance has lost a conflict, and would always lose against those at the roster's
-            // owner
+            // Yield to a remote caller that has lost a conflict. It would always lose against local ones
             LockSupport.parkNanos(YIELD_NANOS);
             worker = snapshot(name);
         }

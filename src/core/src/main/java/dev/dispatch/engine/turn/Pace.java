@@ -9,8 +9,8 @@ package dev.dispatch.engine.turn;
 final class Pace {
     static final long MAX_SPACING_MILLIS = 125;
 
-    /** Rounds are at most this part of the shortest pause apart that a worker has had lately. */
-    private static final int PARTS_OF_PAUSE = 16;
+    /** The shortest recent pause of a worker has room for at least so many rounds. */
+    private static final int ROUNDS_PER_PAUSE = 16;
 
     private static final long MAX_RIDE_MILLIS = 200;
 
@@ -73,7 +73,7 @@ final class Pace {
 
     private long spacing() {
         long byLoad = Math.max(present.turns, previous.turns); // a millisecond for each turn a second
-        long byPause = Math.min(present.shortestPause, previous.shortestPause) / PARTS_OF_PAUSE;
+        long byPause = Math.min(present.shortestPause, previous.shortestPause) / ROUNDS_PER_PAUSE;
         return Math.min(MAX_SPACING_MILLIS, Math.min(byLoad, byPause));
     }
 }

@@ -93,10 +93,10 @@ final class PoolLimit {
         return visit == null ? 0 : visit.heldMillis(now);
     }
 
-    /** Adjusts the limit, and returns whether it is due again in {@link #ADJUST_MILLIS}. */
-    boolean adjust(long now) {
+    /** Expected each {@link #ADJUST_MILLIS} while turns run below the limit of the settings. */
+    void adjust(long now) {
         if (lanes.isEmpty() || Math.abs(now - adjustedAt) < ADJUST_MILLIS) {
-            return limit < most && !visits.isEmpty();
+            return;
         }
         adjustedAt = now;
         int spare = SPARE_TURNS + ended.getAndSet(0);
@@ -132,7 +132,6 @@ final class PoolLimit {
         }
         boolean isHeldBack = held > 0 || (isCautious(now) && limit < most && 2 * running > limit);
         pressure += ((isHeldBack ? 1 : 0) - pressure) / AVERAGED_ADJUSTMENTS;
-        return limit < most && running > 0;
     }
 
     private void grow(int running, long now) {

@@ -147,6 +147,9 @@ final class RateLimit<T> {
         if (reserving != null) {
             return POLL_MILLIS;
         }
+        if (isShort && slots.isEmpty()) {
+            return TimeUnit.NANOSECONDS.toMillis(SPAN); // after a failure
+        }
         if (slots.isEmpty() || (held.isEmpty() && !(isDue && hasRoom))) {
             return Long.MAX_VALUE;
         }

@@ -41,7 +41,7 @@ final class RosterLink {
     private boolean isOwn = true;
     private long lastToken;
 
-    /** The earliest deadline that the roster has announced since it answered the exchange that is under way. */
+    /** The earliest deadline that the roster has announced since the last exchange. It can arrive before the answer. */
     private long announced = Roster.NEVER;
 
     /** How many turns the last exchange brought that brought any. */

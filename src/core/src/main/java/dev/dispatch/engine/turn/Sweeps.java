@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Asks the rosters of this instance how they are, to find those that were loaded, moved or merged, and so wake nobody yet. Sweeps back off
- * while all is well. Only the {@link TurnLoop} calls it.
+ * Finds the rosters of this instance that have no watcher, as after a load, move or merge. Sweeps back off while they find
+ * none. Only the {@link TurnLoop} calls it.
  */
 final class Sweeps {
     private static final long MIN_PAUSE_MILLIS = 100;

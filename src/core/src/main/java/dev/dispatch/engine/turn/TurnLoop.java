@@ -78,6 +78,7 @@ final class TurnLoop<S> {
     private volatile boolean isBusy;
 
     private volatile boolean hasClusterChanged = true;
+    private volatile boolean isWoken;
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
     private volatile boolean isStopped;
@@ -110,7 +111,10 @@ final class TurnLoop<S> {
         this.failures = failures;
         this.nextToken = instances.process().getMostSignificantBits() >>> 2; // far from those of other processes
         this.thread = new Thread(this::run, "workers-" + kind.name());
-        this.wake = () -> LockSupport.unpark(thread);
+        this.wake = () -> {
+            isWoken = true;
+            LockSupport.unpark(thread);
+        };
         this.pools = new PoolLimit(gates, kind.settings().limit(), clock);
         this.rate = rate;
         this.sweeps = new Sweeps(client.rosters(), clock, this::tell, failures);
@@ -184,12 +188,15 @@ final class TurnLoop<S> {
     private void run() {
         while (!isStopped) {
             long pause = RETRY_MILLIS;
+            isWoken = false;
             try {
                 pause = step();
             } catch (RuntimeException | Error e) {
                 failures.handleError(e);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+            if (!isWoken) { // a lock within the step may have used up the permit
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+            }
         }
     }
 
@@ -224,7 +231,11 @@ final class TurnLoop<S> {
         if (rate != null) {
             threads.add(rate.release());
         }
-        long pause = pools.adjust(now) ? PoolLimit.ADJUST_MILLIS : Long.MAX_VALUE;
+        pools.adjust(now);
+        // A thread that goes on with a waiting turn does not wake the loop, and neither does a turn that reaches a pool
+        boolean polls = threads.hasWaiting()
+                || (threads.busy() > 0 && pools.limit() < kind.settings().limit());
+        long pause = polls ? PoolLimit.ADJUST_MILLIS : Long.MAX_VALUE;
         pause = threads.grow(now) ? STEP_MILLIS : pause;
         noticeSuspension();
         noticeMandate();

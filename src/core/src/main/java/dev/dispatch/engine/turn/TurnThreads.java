@@ -84,6 +84,10 @@ final class TurnThreads {
         return (int) Math.min(MAX_QUEUED, QUEUE_NANOS / nanosPerTurn);
     }
 
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     int busy() {
         return busy.get();
     }

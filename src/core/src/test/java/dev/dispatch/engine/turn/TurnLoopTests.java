@@ -181,6 +181,16 @@ class TurnLoopTests {
     }
 
     @Test
+    void loopPollsWhileTurnsWaitForThreadsThatDoNotWakeIt() {
+        rosterOf(300);
+        threads = task -> {};
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        stepsIn(loop, 5_000);
+
+        assertThat(stepsIn(loop, 1_000)).isGreaterThanOrEqualTo(50);
+    }
+
+    @Test
     void scatteredDeadlinesShareExchangesAndNoTurnIsEarly() {
         WorkerRoster roster = rosterOf(2_000);
         SplittableRandom random = new SplittableRandom(47);
