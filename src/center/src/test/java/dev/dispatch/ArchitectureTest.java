@@ -50,6 +50,7 @@ class ArchitectureTest {
 
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
+            "engine.table",
             "engine.roster",
             "engine.schedule",
             "registry",
@@ -148,10 +149,15 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule rostersArePlainJava = classes()
             .that()
-            .resideInAnyPackage("dev.dispatch.engine.roster", "dev.dispatch.center.replay")
+            .resideInAnyPackage("dev.dispatch.engine.table", "dev.dispatch.engine.roster", "dev.dispatch.center.replay")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", "org.jspecify..", "dev.dispatch.engine.roster", "dev.dispatch.center.replay");
+            .resideInAnyPackage(
+                    "java..",
+                    "org.jspecify..",
+                    "dev.dispatch.engine.table",
+                    "dev.dispatch.engine.roster",
+                    "dev.dispatch.center.replay");
 
     @ArchTest
     static final ArchRule theDatabaseStaysInTheStore = noClasses()

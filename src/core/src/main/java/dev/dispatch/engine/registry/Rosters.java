@@ -16,9 +16,9 @@ import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -95,8 +95,7 @@ public class Rosters {
     }
 
     /** Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done the same. */
-    public CompletionStage<WorkerRoster.Answer> exchange(
-            int key, WorkerRoster.Exchange exchange, WorkerRoster.Watcher watcher) {
+    public CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
         WorkerCommand.HandOut command =
                 new WorkerCommand.HandOut(new WorkerCommand.ExchangeTurns(exchange, !stored), watcher);
         return submit(key, command).thenApplyAsync(command::answer, Runnable::run);

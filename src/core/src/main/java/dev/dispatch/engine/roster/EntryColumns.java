@@ -1,5 +1,6 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.table.DeadlineIndex;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.LongConsumer;

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.roster;
 
-import dev.dispatch.engine.roster.PackedTable.Row;
+import dev.dispatch.engine.table.PackedTable;
+import dev.dispatch.engine.table.PackedTable.Row;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;

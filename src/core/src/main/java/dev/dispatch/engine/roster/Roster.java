@@ -1,6 +1,8 @@
 package dev.dispatch.engine.roster;
 
 import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
+import dev.dispatch.engine.table.NameIndex;
+import dev.dispatch.engine.table.PackedTable;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.roster;
 
 import dev.dispatch.engine.roster.Roster.Slice;
+import dev.dispatch.engine.table.NameIndex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;

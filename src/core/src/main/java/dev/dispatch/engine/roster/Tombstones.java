@@ -1,7 +1,8 @@
 package dev.dispatch.engine.roster;
 
-import dev.dispatch.engine.roster.PackedTable.Row;
 import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
+import dev.dispatch.engine.table.PackedTable;
+import dev.dispatch.engine.table.PackedTable.Row;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

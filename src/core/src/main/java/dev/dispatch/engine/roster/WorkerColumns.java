@@ -1,5 +1,6 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.table.NameIndex;
 import java.util.Arrays;
 import java.util.function.IntToLongFunction;
 

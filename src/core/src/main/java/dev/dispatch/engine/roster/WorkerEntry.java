@@ -89,7 +89,7 @@ public record WorkerEntry(
      * @param token unique; only its result is committed
      * @param process where it runs
      * @param since when the process got it
-     * @param trace see {@link WorkerRoster.Result#ofNew}; null after the first turn
+     * @param trace see {@link Result#ofNew}; null after the first turn
      */
     public record Attempt(
             long token,

@@ -1,10 +1,13 @@
 package dev.dispatch.engine.roster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import dev.dispatch.engine.roster.Exchange.Answer;
+import dev.dispatch.engine.roster.Exchange.Request;
+import dev.dispatch.engine.roster.Exchange.Watcher;
+import dev.dispatch.engine.roster.Result.Outcome;
 import dev.dispatch.engine.roster.WorkerEntry.Attempt;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import java.nio.ByteBuffer;
+import dev.dispatch.engine.table.DeadlineIndex;
+import dev.dispatch.engine.table.NameIndex;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -19,7 +22,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -75,15 +77,6 @@ public final class WorkerRoster extends Roster {
 
     private Lineage lineage = Lineage.NONE;
 
-    /** Hears what happens to a roster between two exchanges of its home. Runs on the partition thread, so it must not block. */
-    public interface Watcher {
-        /** A turn is due at this time, earlier than the last answer or call said. */
-        void dueAt(long time);
-
-        /** The roster has moved, or another object takes its place. No more calls follow. */
-        void replaced();
-    }
-
     /** The link to the process in which this object lives. No copy has it, and no change depends on it. */
     private static final class Home {
         @Nullable
@@ -104,193 +97,6 @@ public final class WorkerRoster extends Roster {
                 watcher.replaced();
             }
             watcher = null;
-        }
-    }
-
-    /**
-     * What a process tells the roster.
-     *
-     * @param here the member of the process, now
-     * @param request null if the roster does not live there: a former home only delivers its last results
-     * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
-     * @param running the tokens of attempts without a result yet
-     * @param term see {@link #enter}
-     */
-    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    public record Exchange(
-            Placement here,
-            UUID process,
-            @Nullable Request request,
-            long firstToken,
-            Results results,
-            long[] running,
-            long term) {
-        /** The same from a former home. */
-        public Exchange fromElsewhere() {
-            return new Exchange(here, process, null, firstToken, results, running, term);
-        }
-    }
-
-    /**
-     * The home of a roster asks for due turns.
-     *
-     * @param processes those of the cluster; attempts at others are lost
-     * @param isOutnumbered whether the home may be on the smaller side of a split
-     * @param limit how many turns it can take
-     * @param takesSuspect whether one of them may be {@linkplain WorkerEntry#isSuspect suspect}
-     * @param awaitsStore whether a turn begins only when the store has the state before it
-     */
-    public record Request(
-            Set<UUID> processes, boolean isOutnumbered, int limit, boolean takesSuspect, boolean awaitsStore) {}
-
-    /** How an attempt has ended. */
-    public enum Outcome {
-        COMPLETED,
-        /** The worker ends. */
-        FINISHED,
-        FAILED,
-        /** Counts like a lost process, because the next attempt may end one. */
-        OUT_OF_MEMORY
-    }
-
-    /**
-     * What came of an attempt, how a new worker begins, or its new deadline.
-     *
-     * @param state the next state; null unless the attempt was completed
-     * @param next when the next turn or attempt is due
-     * @param failure why the attempt failed; empty if it did not
-     * @param tookMillis the duration of the attempt
-     */
-    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    public record Result(
-            String name,
-            long token,
-            byte @Nullable [] state,
-            Deadline next,
-            String failure,
-            Outcome outcome,
-            int tookMillis,
-            @Nullable String trace) {
-        /** A result without a trace. */
-        public Result(
-                String name,
-                long token,
-                byte @Nullable [] state,
-                Deadline next,
-                String failure,
-                Outcome outcome,
-                int tookMillis) {
-            this(name, token, state, next, failure, outcome, tookMillis, null);
-        }
-
-        public static Result ofNew(String name, byte[] state, Deadline first) {
-            return ofNew(name, state, first, null);
-        }
-
-        /** {@code trace} is the trace context of the caller, which the first turn continues. */
-        public static Result ofNew(String name, byte[] state, Deadline first, @Nullable String trace) {
-            return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0, trace);
-        }
-
-        /** For {@link #reschedule}. */
-        public static Result ofDeadline(String name, long revision, Deadline next) {
-            return new Result(name, revision, new byte[0], next, "", Outcome.COMPLETED, 0);
-        }
-
-        public boolean isFailure() {
-            return outcome == Outcome.FAILED || outcome == Outcome.OUT_OF_MEMORY;
-        }
-    }
-
-    /** Results in one array, which takes a fraction of the time to send. */
-    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    public record Results(byte[] packed) {
-        private static final Outcome[] OUTCOMES = Outcome.values();
-        private static final int NULL = -1;
-
-        /** The bytes of a result besides its texts and state. */
-        private static final int FIXED_BYTES = 4 * Long.BYTES + 5 * Integer.BYTES + 1;
-
-        public static Results of(List<Result> results) {
-            int most = 0;
-            for (Result result : results) {
-                int chars = result.name().length()
-                        + result.failure().length()
-                        + (result.trace() == null ? 0 : result.trace().length());
-                most = Math.addExact(
-                        most, FIXED_BYTES + 3 * chars + (result.state() == null ? 0 : result.state().length));
-            }
-            ByteBuffer out = ByteBuffer.allocate(most);
-            for (Result result : results) {
-                put(out, result.name().getBytes(UTF_8)).putLong(result.token());
-                put(out, result.state())
-                        .putLong(result.next().at())
-                        .putLong(result.next().schedule())
-                        .putLong(result.next().plannedAt());
-                put(out, result.failure().getBytes(UTF_8))
-                        .put((byte) result.outcome().ordinal())
-                        .putInt(result.tookMillis());
-                put(out, result.trace() == null ? null : result.trace().getBytes(UTF_8));
-            }
-            return new Results(Arrays.copyOf(out.array(), out.position()));
-        }
-
-        private static ByteBuffer put(ByteBuffer out, byte @Nullable [] bytes) {
-            return bytes == null ? out.putInt(NULL) : out.putInt(bytes.length).put(bytes);
-        }
-
-        public void forEach(Consumer<Result> action) {
-            for (ByteBuffer in = ByteBuffer.wrap(packed); in.hasRemaining(); ) {
-                action.accept(new Result(
-                        Objects.requireNonNull(text(in)),
-                        in.getLong(),
-                        bytes(in),
-                        new Deadline(in.getLong(), in.getLong(), in.getLong()),
-                        Objects.requireNonNull(text(in)),
-                        OUTCOMES[in.get()],
-                        in.getInt(),
-                        text(in)));
-            }
-        }
-
-        private static byte @Nullable [] bytes(ByteBuffer in) {
-            int length = in.getInt();
-            if (length == NULL) {
-                return null;
-            }
-            byte[] bytes = new byte[length];
-            in.get(bytes);
-            return bytes;
-        }
-
-        private static @Nullable String text(ByteBuffer in) {
-            byte[] bytes = bytes(in);
-            return bytes == null ? null : new String(bytes, UTF_8);
-        }
-    }
-
-    /**
-     * The answer to an exchange.
-     *
-     * @param due the workers whose turns the process must run now, with their {@link WorkerEntry#attempt}
-     * @param revoked the running attempts whose results will be refused
-     * @param nextTurnAt when the next turn is due that no process has yet
-     * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
-     * @param hasSuspect whether the turn of a suspect is due that no process has yet
-     * @param awaitsSave whether a due turn waits for the store
-     * @param isAtHome false if the roster is elsewhere or not loaded; then it has no {@link Watcher}
-     */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Answer(
-            List<WorkerSnapshot> due,
-            long[] revoked,
-            long nextTurnAt,
-            long waitingSince,
-            boolean hasSuspect,
-            boolean awaitsSave,
-            boolean isAtHome) {
-        public Answer(long[] revoked) {
-            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, false);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.table.NameIndex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
@@ -128,7 +128,7 @@ public final class Outbox {
     }
 
     private static int add(JdbcTemplate jdbc, OutboxRow row) {
-        WorkerRoster.Result worker = row.worker();
+        Result worker = row.worker();
         byte[] state = Objects.requireNonNull(worker.state());
         return jdbc.update(
                 INSERT,
@@ -180,7 +180,7 @@ public final class Outbox {
 
     private static Committed read(ResultSet row) throws SQLException {
         long createdAt = row.getLong("created_at");
-        WorkerRoster.Result worker = WorkerRoster.Result.ofNew(
+        Result worker = Result.ofNew(
                 row.getString("name"),
                 Objects.requireNonNullElse(row.getString("state"), "").getBytes(StandardCharsets.UTF_8),
                 WorkerEntry.Deadline.planned(row.getLong("next_turn_at"), row.getLong("schedule")),

@@ -6,6 +6,8 @@ import dev.dispatch.engine.registry.protocol.ApplyOutbox;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerLookup;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -58,7 +60,7 @@ public final class OutboxRelay {
         long term();
 
         /** The command that gives a worker the state of a row. */
-        WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row);
+        WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row);
     }
 
     private record Name(RosterId roster, String worker) {}
@@ -182,8 +184,7 @@ public final class OutboxRelay {
             case ENLIST, PUT ->
                 replaced != null
                         ? kind(row.roster()).replacement(replaced, row.worker())
-                        : new WorkerCommand.EnlistWorkers(
-                                id, WorkerRoster.Results.of(List.of(row.worker())), committed.enlistAt());
+                        : new WorkerCommand.EnlistWorkers(id, Results.of(List.of(row.worker())), committed.enlistAt());
             case RUN -> new WorkerCommand.SteerWorkers(id, named, WorkerRoster.Steering.RUN, now);
             case TERMINATE -> new RosterCommand.Terminate(id, named, now);
         };

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.roster.Receipt;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.Result;
 
 /**
  * A change of a worker in the outbox.
@@ -10,7 +10,7 @@ import dev.dispatch.engine.roster.WorkerRoster;
  * @param createdAt the time of the call, in epoch milliseconds
  * @param worker its name and, to enlist or put it, its state and first deadline
  */
-public record OutboxRow(long id, RosterId roster, Operation operation, long createdAt, WorkerRoster.Result worker) {
+public record OutboxRow(long id, RosterId roster, Operation operation, long createdAt, Result worker) {
 
     /** The methods of {@code OnCommit}. The names are stored. */
     public enum Operation {

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.store.OutboxRow;
 import dev.dispatch.engine.store.OutboxRow.Operation;
 import dev.dispatch.engine.store.RosterId;
@@ -72,11 +72,11 @@ final class KindOnCommit<S> implements OnCommit<S> {
         make(Operation.TERMINATE, stateless(name), () -> workers.terminate(name));
     }
 
-    private WorkerRoster.Result stateless(String name) {
-        return WorkerRoster.Result.ofNew(workers.checked(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
+    private Result stateless(String name) {
+        return Result.ofNew(workers.checked(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
     }
 
-    private void make(Operation operation, WorkerRoster.Result worker, Runnable plainCall) {
+    private void make(Operation operation, Result worker, Runnable plainCall) {
         OutboxRow row =
                 new OutboxRow(0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), worker);
         boolean isFollowed = Transactions.isFollowed();

@@ -4,6 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.pool.PoolGate;
+import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.RosterAccess;

@@ -4,6 +4,8 @@ import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -92,13 +94,12 @@ public class KindWorkers<S> implements Workers<S> {
         long now = clock.millis();
         String trace = kind.trace();
         List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
-        IntFunction<WorkerRoster.Result> encode =
-                place -> newcomer(entries.get(place), now, (double) place / entries.size(), trace);
-        List<WorkerRoster.Result> first = new ArrayList<>();
+        IntFunction<Result> encode = place -> newcomer(entries.get(place), now, (double) place / entries.size(), trace);
+        List<Result> first = new ArrayList<>();
         List<String> names = new ArrayList<>();
         long bytes = 0;
         for (int place = 0; place < entries.size(); place++) {
-            WorkerRoster.Result worker = encode.apply(place);
+            Result worker = encode.apply(place);
             names.add(worker.name());
             bytes += bytes(worker);
             if (bytes <= CHUNK_BYTES) {
@@ -108,10 +109,10 @@ public class KindWorkers<S> implements Workers<S> {
         reserve(names, bytes);
 
         long enlisted = 0;
-        List<WorkerRoster.Result> chunk = new ArrayList<>();
+        List<Result> chunk = new ArrayList<>();
         long chunkBytes = 0;
         for (int place = 0; place < entries.size(); place++) {
-            WorkerRoster.Result worker = place < first.size() ? first.get(place) : encode.apply(place);
+            Result worker = place < first.size() ? first.get(place) : encode.apply(place);
             chunk.add(worker);
             chunkBytes += bytes(worker);
             if (chunkBytes >= CHUNK_BYTES || place == entries.size() - 1) {
@@ -124,7 +125,7 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     /** Checks and encodes a new worker. */
-    WorkerRoster.Result newcomer(String name, S state) {
+    Result newcomer(String name, S state) {
         return newcomer(new AbstractMap.SimpleEntry<>(name, state), clock.millis(), 0, kind.trace());
     }
 
@@ -134,13 +135,12 @@ public class KindWorkers<S> implements Workers<S> {
         return naming(name, () -> new WorkerName(name).value());
     }
 
-    private WorkerRoster.Result newcomer(Map.Entry<String, S> entry, long now, double place, @Nullable String trace) {
+    private Result newcomer(Map.Entry<String, S> entry, long now, double place, @Nullable String trace) {
         String name = checked(entry.getKey());
         S state = Objects.requireNonNull(entry.getValue(), () -> "The state of " + name + " is null");
         return naming(
                 name,
-                () -> WorkerRoster.Result.ofNew(
-                        name, kind.write(state), kind.timing(state).afterEnlistment(now, place), trace));
+                () -> Result.ofNew(name, kind.write(state), kind.timing(state).afterEnlistment(now, place), trace));
     }
 
     /** Adds the name of the worker to the message of a failed check. */
@@ -157,11 +157,11 @@ public class KindWorkers<S> implements Workers<S> {
         }
     }
 
-    private static long bytes(WorkerRoster.Result worker) {
+    private static long bytes(Result worker) {
         return WorkerRoster.bytes(worker.name(), Objects.requireNonNull(worker.state()));
     }
 
-    void reserve(WorkerRoster.Result worker) {
+    void reserve(Result worker) {
         reserve(List.of(worker.name()), bytes(worker));
     }
 
@@ -176,14 +176,12 @@ public class KindWorkers<S> implements Workers<S> {
         }
     }
 
-    private int enlist(List<WorkerRoster.Result> workers) {
+    private int enlist(List<Result> workers) {
         Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
         workers.stream()
                 .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
                 .forEach((key, part) -> commands.put(
-                        key,
-                        new WorkerCommand.EnlistWorkers(
-                                UUID.randomUUID(), WorkerRoster.Results.of(part), clock.millis())));
+                        key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), Results.of(part), clock.millis())));
         return rosters.sum(commands);
     }
 
@@ -275,7 +273,7 @@ public class KindWorkers<S> implements Workers<S> {
     }
 
     /** The command for a put that the outbox has kept. Another version may have written a state that this one cannot read or schedule. */
-    WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row) {
+    WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row) {
         byte[] json = Objects.requireNonNull(row.state());
         try {
             return replacement(

@@ -4,7 +4,10 @@ import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
@@ -65,14 +68,14 @@ public final class ManualRoster<S> implements RosterAccess {
         return () -> roster = copy;
     }
 
-    private WorkerRoster.Answer exchange(int limit, List<WorkerRoster.Result> results) {
-        WorkerRoster.Request request = new WorkerRoster.Request(Set.of(PROCESS), false, limit, true, false);
-        WorkerRoster.Answer answer = roster.exchange(new WorkerRoster.Exchange(
+    private Exchange.Answer exchange(int limit, List<Result> results) {
+        Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, limit, true, false);
+        Exchange.Answer answer = roster.exchange(new Exchange(
                 new Placement(PROCESS, "", clock.now()),
                 PROCESS,
                 request,
                 nextToken,
-                WorkerRoster.Results.of(results),
+                Results.of(results),
                 new long[0],
                 0));
         nextToken += answer.due().size() + 1;

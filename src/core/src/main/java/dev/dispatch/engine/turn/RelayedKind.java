@@ -3,7 +3,7 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.OutboxRelay;
 import java.util.function.BooleanSupplier;
@@ -28,7 +28,7 @@ record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSuppli
     }
 
     @Override
-    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, WorkerRoster.Result row) {
+    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row) {
         return workers.replacement(worker, row);
     }
 }

@@ -1,9 +1,11 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerRoster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +37,7 @@ final class RosterLink {
     private final Map<Long, RunningTurn<?>> running = new LinkedHashMap<>();
 
     /** Results that the roster does not have yet. */
-    private final List<WorkerRoster.Result> results = new ArrayList<>();
+    private final List<Result> results = new ArrayList<>();
 
     private long deliverAt = Roster.NEVER;
     private boolean isOwn = true;
@@ -50,7 +52,7 @@ final class RosterLink {
     private boolean hasBacklog;
 
     /** Null while none is under way. */
-    private WorkerRoster.@Nullable Exchange exchange;
+    private @Nullable Exchange exchange;
 
     /** The roster may have attempts that no longer run, or not know where it lives. */
     private boolean isUnsettled = true;
@@ -155,7 +157,7 @@ final class RosterLink {
      */
     void end(RunningTurn<?> turn, boolean isEnding, long now, long rideMillis) {
         running.remove(turn.token());
-        WorkerRoster.Result result = turn.result();
+        Result result = turn.result();
         if (isEnding && result.isFailure()) {
             isUnsettled = true;
             return;
@@ -185,11 +187,9 @@ final class RosterLink {
         isUnsettled |= running.values().removeIf(RunningTurn::cancel);
     }
 
-    WorkerRoster.Exchange begin(
-            Placement here, UUID process, WorkerRoster.Request request, long firstToken, long term) {
+    Exchange begin(Placement here, UUID process, Exchange.Request request, long firstToken, long term) {
         long[] tokens = running.keySet().stream().mapToLong(Long::longValue).toArray();
-        exchange = new WorkerRoster.Exchange(
-                here, process, isOwn ? request : null, firstToken, WorkerRoster.Results.of(results), tokens, term);
+        exchange = new Exchange(here, process, isOwn ? request : null, firstToken, Results.of(results), tokens, term);
         results.clear();
         deliverAt = Roster.NEVER;
         isUnsettled = false;
@@ -206,7 +206,7 @@ final class RosterLink {
         }
     }
 
-    boolean awaits(WorkerRoster.Exchange sent) {
+    boolean awaits(Exchange sent) {
         return exchange != null && exchange.firstToken() == sent.firstToken();
     }
 
@@ -220,7 +220,7 @@ final class RosterLink {
     }
 
     /** {@code turns} are those of the answer that this instance takes; the next exchange returns the others. */
-    void accept(WorkerRoster.Answer answer, List<? extends RunningTurn<?>> turns) {
+    void accept(Exchange.Answer answer, List<? extends RunningTurn<?>> turns) {
         hasBacklog = answer.nextTurnAt()
                 <= Objects.requireNonNull(exchange).here().since().toEpochMilli();
         lastTurns = turns.isEmpty() ? lastTurns : turns.size();

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.observation.Causes;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Result.Outcome;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster;
-import dev.dispatch.engine.roster.WorkerRoster.Outcome;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.engine.state.StateCodec.Decoded;
@@ -48,7 +48,7 @@ final class RunningTurn<S> implements Turn {
     /** When the attempt began, in epoch milliseconds; 0 before. */
     private volatile long beganAt;
 
-    private volatile WorkerRoster.@Nullable Result result;
+    private volatile @Nullable Result result;
 
     private volatile boolean isAbandoned;
 
@@ -105,7 +105,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** Only after the attempt has ended. */
-    WorkerRoster.Result result() {
+    Result result() {
         return Objects.requireNonNull(result);
     }
 
@@ -225,7 +225,7 @@ final class RunningTurn<S> implements Turn {
         CURRENT.remove();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
-        result = new WorkerRoster.Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
+        result = new Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
     }
 
     private synchronized String message(Causes causes) {

@@ -2,9 +2,10 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.worker.UnreadableStateException;
@@ -81,7 +82,7 @@ final class ScheduleReview<S> {
     /** Returns false if a worker has changed meanwhile, and needs another review. */
     private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
         long now = clock.millis();
-        List<WorkerRoster.Result> changes = new ArrayList<>();
+        List<Result> changes = new ArrayList<>();
         for (WorkerSnapshot worker : page) {
             WorkerEntry entry = WorkerEntry.of(worker);
             if (entry.attempt() != null || entry.isFailing() || worker.nextTurnAt() <= now) {
@@ -92,7 +93,7 @@ final class ScheduleReview<S> {
                 Timing timing = kind.timing(kind.read(worker).state());
                 Deadline next = timing.afterDeploy(before, entry.lastDueAt(), now, place(worker.name()));
                 if (!next.equals(before)) {
-                    changes.add(WorkerRoster.Result.ofDeadline(worker.name(), entry.revision(), next));
+                    changes.add(Result.ofDeadline(worker.name(), entry.revision(), next));
                 }
                 findings.moved += next.at() == before.at() ? 0 : 1;
                 findings.kept += timing.hasGiven(next) ? 0 : 1;
@@ -106,7 +107,7 @@ final class ScheduleReview<S> {
             }
         }
         return changes.isEmpty()
-                || rosters.execute(Map.of(key, new WorkerCommand.RescheduleWorkers(WorkerRoster.Results.of(changes))))
+                || rosters.execute(Map.of(key, new WorkerCommand.RescheduleWorkers(Results.of(changes))))
                         .containsValue(changes.size());
     }
 

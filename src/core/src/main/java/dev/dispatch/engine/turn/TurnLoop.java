@@ -3,10 +3,11 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.pool.PoolGate;
+import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerRoster;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -423,10 +424,10 @@ final class TurnLoop<S> {
         int share = Math.max(queueLength(), pools.limit()) / PARALLEL_EXCHANGES + 1;
         int limit = Math.min(capacity, Math.min(share, roster.wanted()));
         boolean takesSuspect = roster.hasSuspect && rosters.values().stream().noneMatch(RosterLink::runsSuspect);
-        WorkerRoster.Exchange exchange = roster.begin(
+        Exchange exchange = roster.begin(
                 new Placement(instances.self().id(), instances.self().city(), Instant.ofEpochMilli(now)),
                 instances.process(),
-                new WorkerRoster.Request(
+                new Exchange.Request(
                         processes,
                         isOutnumbered || wasSuspended,
                         limit,
@@ -440,9 +441,9 @@ final class TurnLoop<S> {
                 .whenCompleteAsync((answer, failure) -> tell(() -> answered(roster, exchange, answer, failure)), HERE);
     }
 
-    private WorkerRoster.Watcher watcher(RosterLink roster, WorkerRoster.Exchange exchange) {
+    private Exchange.Watcher watcher(RosterLink roster, Exchange exchange) {
         long token = exchange.firstToken(); // the roster must not keep the results
-        return new WorkerRoster.Watcher() {
+        return new Exchange.Watcher() {
             @Override
             public void dueAt(long time) {
 
@@ -456,11 +457,7 @@ final class TurnLoop<S> {
         };
     }
 
-    private void answered(
-            RosterLink roster,
-            WorkerRoster.Exchange exchange,
-            WorkerRoster.Answer answer,
-            @Nullable Throwable failure) {
+    private void answered(RosterLink roster, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
         if (!roster.awaits(exchange)) {
             return; // it was repeated
         }
@@ -475,7 +472,7 @@ final class TurnLoop<S> {
         }
     }
 
-    private void accept(RosterLink roster, WorkerRoster.Answer answer) {
+    private void accept(RosterLink roster, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>();
         if (!isEnding) {
             answer.due().forEach(worker -> turns.add(new RunningTurn<>(kind, roster.key, worker, clock)));

@@ -31,7 +31,7 @@ public record WorkerKind<S>(
         this(name, worker, codec, settings, new TurnObserver(name, () -> ObservationRegistry.NOOP, Traces.NONE));
     }
 
-    /** The trace context of the calling thread, for {@code WorkerRoster.Result.ofNew}; null without a trace. */
+    /** The trace context of the calling thread, for {@code Result.ofNew}; null without a trace. */
     public @Nullable String trace() {
         return observer.traces().current();
     }

@@ -2,6 +2,7 @@ package dev.dispatch.engine.roster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.table.NameIndex;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

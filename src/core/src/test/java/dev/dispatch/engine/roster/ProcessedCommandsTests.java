@@ -2,7 +2,7 @@ package dev.dispatch.engine.roster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.roster.PackedTable.Row;
+import dev.dispatch.engine.table.PackedTable.Row;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

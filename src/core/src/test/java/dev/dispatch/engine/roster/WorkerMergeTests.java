@@ -3,8 +3,6 @@ package dev.dispatch.engine.roster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster.Result;
-import dev.dispatch.engine.roster.WorkerRoster.Results;
 import dev.dispatch.engine.roster.WorkerRoster.Steering;
 import java.time.Instant;
 import java.util.List;

@@ -2,11 +2,8 @@ package dev.dispatch.engine.roster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.roster.Exchange.Answer;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster.Answer;
-import dev.dispatch.engine.roster.WorkerRoster.Exchange;
-import dev.dispatch.engine.roster.WorkerRoster.Result;
-import dev.dispatch.engine.roster.WorkerRoster.Results;
 import dev.dispatch.engine.roster.WorkerRoster.Steering;
 import dev.dispatch.engine.roster.WorkerRoster.Update;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +34,7 @@ class WorkerRosterTests {
     private long now = 1_000;
     private long nextToken = 1;
     private final List<Object> heard = new ArrayList<>();
-    private final WorkerRoster.Watcher watcher = new WorkerRoster.Watcher() {
+    private final Exchange.Watcher watcher = new Exchange.Watcher() {
         @Override
         public void dueAt(long time) {
             heard.add(time);
@@ -71,7 +68,7 @@ class WorkerRosterTests {
                         here,
                         process,
                         limit > 0
-                                ? new WorkerRoster.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore)
+                                ? new Exchange.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore)
                                 : null,
                         nextToken,
                         Results.of(results),
@@ -94,7 +91,7 @@ class WorkerRosterTests {
     }
 
     private static Result success(String name, long token, String state, long next) {
-        return new Result(name, token, state(state), due(next), "", WorkerRoster.Outcome.COMPLETED, 7);
+        return new Result(name, token, state(state), due(next), "", Result.Outcome.COMPLETED, 7);
     }
 
     private WorkerEntry task(String name) {
@@ -180,7 +177,7 @@ class WorkerRosterTests {
 
         long token = begin(GOTHAM);
         assertThat(task("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
-        exchange(GOTHAM, 0, List.of(new Result("Ada", token, null, due(now), "down", WorkerRoster.Outcome.FAILED, 7)));
+        exchange(GOTHAM, 0, List.of(new Result("Ada", token, null, due(now), "down", Result.Outcome.FAILED, 7)));
         token = begin(GOTHAM);
         assertThat(task("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
         exchange(GOTHAM, 0, List.of(success("Ada", token, "done", now)));
@@ -227,10 +224,7 @@ class WorkerRosterTests {
     @Test
     void traceEndsWithItsWorker() {
         enlistTraced("Ada", "finishes");
-        exchange(
-                GOTHAM,
-                0,
-                List.of(new Result("Ada", begin(GOTHAM), null, due(now), "", WorkerRoster.Outcome.FINISHED, 7)));
+        exchange(GOTHAM, 0, List.of(new Result("Ada", begin(GOTHAM), null, due(now), "", Result.Outcome.FINISHED, 7)));
         enlistTraced("Bob", "is terminated");
         assertThat(roster.extras().traces()).containsExactly("is terminated");
 
@@ -531,8 +525,7 @@ class WorkerRosterTests {
         exchange(
                 GOTHAM,
                 0,
-                List.of(new Result(
-                        "Ada", begin(GOTHAM), null, due(now), "Out of order", WorkerRoster.Outcome.FAILED, 7)));
+                List.of(new Result("Ada", begin(GOTHAM), null, due(now), "Out of order", Result.Outcome.FAILED, 7)));
         assertThat(task("Ada").isFailing()).isTrue();
         now += 500;
         takeTurn("Ada", 1_000);

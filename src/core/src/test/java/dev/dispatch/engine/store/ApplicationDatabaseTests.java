@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
@@ -186,7 +186,7 @@ class ApplicationDatabaseTests {
                 SITES,
                 OutboxRow.Operation.PUT,
                 1,
-                WorkerRoster.Result.ofNew(
+                Result.ofNew(
                         name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"));
         Function<Set<String>, List<OutboxRow>> rows = skipped -> Outbox.first(table, Set.of(SITES), skipped, 9).stream()
                 .map(Outbox.Committed::row)

@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
+import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;
@@ -207,7 +207,7 @@ class ApplicationPoolTests {
                     sites,
                     OutboxRow.Operation.RUN,
                     1,
-                    WorkerRoster.Result.ofNew("Ada", new byte[0], WorkerEntry.Deadline.planned(0, 0)));
+                    Result.ofNew("Ada", new byte[0], WorkerEntry.Deadline.planned(0, 0)));
 
             new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
                 outbox.add(row);

@@ -14,7 +14,10 @@ import static org.mockito.Mockito.withSettings;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -153,14 +156,13 @@ class WorkerStoreTests {
         });
     }
 
-    private List<WorkerSnapshot> exchange(
-            WorkerRoster roster, UUID home, int limit, List<WorkerRoster.Result> results) {
-        return roster.exchange(new WorkerRoster.Exchange(
+    private List<WorkerSnapshot> exchange(WorkerRoster roster, UUID home, int limit, List<Result> results) {
+        return roster.exchange(new Exchange(
                         new Placement(home, "Gotham", Instant.EPOCH),
                         home,
-                        new WorkerRoster.Request(Set.of(home), false, limit, false, false),
+                        new Exchange.Request(Set.of(home), false, limit, false, false),
                         tokens.getAndAdd(limit + 1),
-                        WorkerRoster.Results.of(results),
+                        Results.of(results),
                         new long[0],
                         0))
                 .due();
@@ -168,14 +170,14 @@ class WorkerStoreTests {
 
     /** Lets so many workers take a turn that the roster does not list. */
     private void takeTurns(RosterId id, int count) {
-        List<WorkerRoster.Result> results = exchange(roster(id), HERE, count, List.of()).stream()
-                .map(worker -> new WorkerRoster.Result(
+        List<Result> results = exchange(roster(id), HERE, count, List.of()).stream()
+                .map(worker -> new Result(
                         worker.name(),
                         Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token(),
                         new byte[] {'2'},
                         Deadline.chosen(0, 1),
                         "",
-                        WorkerRoster.Outcome.COMPLETED,
+                        Result.Outcome.COMPLETED,
                         0))
                 .toList();
         exchange(roster(id), HERE, 0, results);
@@ -183,10 +185,10 @@ class WorkerStoreTests {
     }
 
     private void enlist(RosterId id, String prefix, int count) {
-        List<WorkerRoster.Result> workers = IntStream.range(0, count)
-                .mapToObj(place -> WorkerRoster.Result.ofNew(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
+        List<Result> workers = IntStream.range(0, count)
+                .mapToObj(place -> Result.ofNew(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
                 .toList();
-        roster(id).enlist(UUID.randomUUID(), WorkerRoster.Results.of(workers), LONG_AGO);
+        roster(id).enlist(UUID.randomUUID(), Results.of(workers), LONG_AGO);
     }
 
     private void terminate(RosterId id, String search) {

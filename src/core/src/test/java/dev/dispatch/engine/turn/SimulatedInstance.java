@@ -6,6 +6,7 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
@@ -13,6 +14,7 @@ import dev.dispatch.engine.registry.protocol.RosterQuery.Sweep;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.ExchangeTurns;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.HandOut;
+import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -98,9 +100,7 @@ final class SimulatedInstance {
                         "own", none -> own(),
                         "sweep", none -> sweep(),
                         "exchange",
-                                call -> exchange(
-                                        (Integer) call[0], (WorkerRoster.Exchange) call[1], (WorkerRoster.Watcher)
-                                                call[2])));
+                                call -> exchange((Integer) call[0], (Exchange) call[1], (Exchange.Watcher) call[2])));
         ClusterWatch cluster = new ClusterWatch(client(rosters), clock, this::isSuspended);
         this.watching =
                 new SimulatedThread(time, this::after, () -> isStopped ? DRAIN_MILLIS : Math.max(50, cluster.step()));
@@ -227,21 +227,20 @@ final class SimulatedInstance {
         return CompletableFuture.completedFuture(reports);
     }
 
-    private CompletionStage<WorkerRoster.Answer> exchange(
-            int key, WorkerRoster.Exchange exchange, WorkerRoster.Watcher watcher) {
-        CompletableFuture<WorkerRoster.Answer> answer = new CompletableFuture<>();
+    private CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
+        CompletableFuture<Exchange.Answer> answer = new CompletableFuture<>();
         HandOut[] received = new HandOut[1];
         world.cluster.submit(
                 this,
                 key,
                 partition -> {
-                    WorkerRoster.Exchange sent = world.tamper(exchange, partition);
+                    Exchange sent = world.tamper(exchange, partition);
                     received[0] = new HandOut(
                             new ExchangeTurns(partition.home == this ? sent : sent.fromElsewhere(), false), watcher);
                     return received[0];
                 },
                 (revoked, asOf) -> {
-                    WorkerRoster.Answer given = received[0].answer(revoked);
+                    Exchange.Answer given = received[0].answer(revoked);
                     given.due()
                             .forEach(worker -> handedOutAt.put(
                                     WorkerInvariants.attempt(worker).token(), asOf));

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.schedule.Once;
 import dev.dispatch.engine.store.OutboxRow;
@@ -90,7 +90,7 @@ final class SimulatedTransactions {
                 new RosterId(SimulatedStore.KIND, world.key(name)),
                 operation,
                 time.now(),
-                WorkerRoster.Result.ofNew(name, state, new Once().afterEnlistment(time.now(), 0)));
+                Result.ofNew(name, state, new Once().afterEnlistment(time.now(), 0)));
     }
 
     private void commit(OutboxRow row) {

@@ -23,9 +23,13 @@ import static org.mockito.Mockito.when;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
+import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
+import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -111,11 +115,10 @@ class TurnLoopTests {
     /** The loop's roster, with workers that are due. */
     private WorkerRoster rosterOf(int workers) {
         WorkerRoster roster = new WorkerRoster();
-        List<WorkerRoster.Result> due = IntStream.range(0, workers)
-                .mapToObj(number ->
-                        WorkerRoster.Result.ofNew("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
+        List<Result> due = IntStream.range(0, workers)
+                .mapToObj(number -> Result.ofNew("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
                 .toList();
-        roster.enlist(UUID.randomUUID(), WorkerRoster.Results.of(due), 0);
+        roster.enlist(UUID.randomUUID(), Results.of(due), 0);
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.instances().areEnough()).thenReturn(true);
         when(client.rosters().exchange(eq(7), any(), any()))
@@ -129,7 +132,7 @@ class TurnLoopTests {
     }
 
     /** What a loop asks of its only roster, after a sweep has reported this. */
-    private WorkerRoster.@Nullable Request requestAfter(Map<Integer, SweepReport> sweep) {
+    private Exchange.@Nullable Request requestAfter(Map<Integer, SweepReport> sweep) {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(sweep));
         when(client.instances().processes())
                 .thenReturn(Set.of(PROCESS, new UUID(0, 2)))
@@ -138,7 +141,7 @@ class TurnLoopTests {
         loop.step();
         loop.step(); // repeats its exchange, as a process has gone
 
-        ArgumentCaptor<WorkerRoster.Exchange> sent = ArgumentCaptor.captor();
+        ArgumentCaptor<Exchange> sent = ArgumentCaptor.captor();
         verify(client.rosters(), times(2)).exchange(eq(7), sent.capture(), any());
         return sent.getValue().request();
     }
@@ -171,8 +174,8 @@ class TurnLoopTests {
         AtomicBoolean isWoken = new AtomicBoolean();
         loop.simulate(() -> isWoken.set(true));
 
-        WorkerRoster.Result due = WorkerRoster.Result.ofNew("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
-        roster.enlist(UUID.randomUUID(), WorkerRoster.Results.of(List.of(due)), 0);
+        Result due = Result.ofNew("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
+        roster.enlist(UUID.randomUUID(), Results.of(List.of(due)), 0);
         while (isWoken.getAndSet(false)) {
             loop.step();
         }
@@ -222,7 +225,7 @@ class TurnLoopTests {
         Mandate next = new Mandate(Mandate.State.GRANTED, 2, 1, "");
         Rosters rosters = client.rosters();
         doAnswer(call -> {
-                    WorkerRoster.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
+                    Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
                     mandate = answer.due().isEmpty() || mandate.equals(next) ? mandate : Mandate.PENDING;
                     return CompletableFuture.completedStage(answer);
                 })
@@ -347,17 +350,17 @@ class TurnLoopTests {
 
     @Test
     void loadedRosterIsAskedForTurns() {
-        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), false, 8, false, false));
+        assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 8, false, false));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
-        assertThat(requestAfter(Map.of())).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), false, 0, false, false));
+        assertThat(requestAfter(Map.of())).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false));
     }
 
     @Test
     void suspendedCenterTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
-        assertThat(requestAfter(LOADED)).isEqualTo(new WorkerRoster.Request(Set.of(PROCESS), true, 0, false, false));
+        assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false));
     }
 }

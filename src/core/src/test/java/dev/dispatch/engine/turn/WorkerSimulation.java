@@ -4,12 +4,12 @@ import static dev.dispatch.engine.turn.WorkerInvariants.task;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
-import dev.dispatch.engine.roster.WorkerRoster.Exchange;
-import dev.dispatch.engine.roster.WorkerRoster.Result;
-import dev.dispatch.engine.roster.WorkerRoster.Results;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Call;
 import dev.dispatch.engine.turn.SimulatedCluster.Partition;

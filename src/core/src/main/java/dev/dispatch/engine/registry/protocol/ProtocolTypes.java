@@ -3,8 +3,10 @@ package dev.dispatch.engine.registry.protocol;
 import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.RosterSnapshot;
@@ -47,8 +49,8 @@ public final class ProtocolTypes {
                 recordType("dispatch.entry", WorkerEntry.class),
                 recordType("dispatch.failure", WorkerEntry.Failure.class),
                 recordType("dispatch.attempt", WorkerEntry.Attempt.class),
-                recordType("dispatch.turn-results", WorkerRoster.Results.class),
-                recordType("dispatch.turn-exchange", WorkerRoster.Exchange.class),
+                recordType("dispatch.turn-results", Results.class),
+                recordType("dispatch.turn-exchange", Exchange.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
                 recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
@@ -57,7 +59,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.names", RosterQuery.Names.class),
                 recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),
                 recordType("dispatch.worker-count", WorkerRoster.Count.class),
-                recordType("dispatch.turn-request", WorkerRoster.Request.class),
+                recordType("dispatch.turn-request", Exchange.Request.class),
                 recordType("dispatch.steer-workers", WorkerCommand.SteerWorkers.class));
     }
 

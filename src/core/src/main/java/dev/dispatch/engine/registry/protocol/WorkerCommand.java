@@ -4,6 +4,8 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -53,7 +55,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** Enlists workers, and answers how many had a free name. */
-    record EnlistWorkers(UUID command, WorkerRoster.Results workers, long now) implements WorkerCommand<Integer> {
+    record EnlistWorkers(UUID command, Results workers, long now) implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.enlist(command, workers, now);
@@ -91,7 +93,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** See {@link WorkerRoster#reschedule}. */
-    record RescheduleWorkers(WorkerRoster.Results deadlines) implements WorkerCommand<Integer> {
+    record RescheduleWorkers(Results deadlines) implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.reschedule(deadlines);
@@ -119,7 +121,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
      *
      * @param creates whether it creates rosters that do not exist yet; false if they are loaded from a store
      */
-    record ExchangeTurns(WorkerRoster.Exchange exchange, boolean creates) implements WorkerCommand<long[]> {
+    record ExchangeTurns(Exchange exchange, boolean creates) implements WorkerCommand<long[]> {
         @Override
         public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
             if (creates && entry.getValue() == null) {
@@ -141,11 +143,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     final class HandOut implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
 
-        private final transient WorkerRoster.@Nullable Watcher watcher;
+        private final transient Exchange.@Nullable Watcher watcher;
         private transient volatile ExchangeTurns command;
-        private transient volatile WorkerRoster.@Nullable Answer answer;
+        private transient volatile Exchange.@Nullable Answer answer;
 
-        public HandOut(ExchangeTurns command, WorkerRoster.@Nullable Watcher watcher) {
+        public HandOut(ExchangeTurns command, Exchange.@Nullable Watcher watcher) {
             this.command = command;
             this.watcher = watcher;
         }
@@ -168,7 +170,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             if (roster == null || roster.isStale() || command.exchange().request() == null) {
                 return command.process(entry);
             }
-            WorkerRoster.Answer given = ((WorkerRoster) roster).exchange(command.exchange(), watcher);
+            Exchange.Answer given = ((WorkerRoster) roster).exchange(command.exchange(), watcher);
             answer = given;
             return given.revoked();
         }
@@ -179,9 +181,9 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
 
         /** What this process must do; {@code revoked} is the answer of another one. */
-        public WorkerRoster.Answer answer(long @Nullable [] revoked) {
-            WorkerRoster.Answer given = answer;
-            return given != null ? given : new WorkerRoster.Answer(revoked == null ? new long[0] : revoked);
+        public Exchange.Answer answer(long @Nullable [] revoked) {
+            Exchange.Answer given = answer;
+            return given != null ? given : new Exchange.Answer(revoked == null ? new long[0] : revoked);
         }
     }
 }

@@ -1,4 +1,4 @@
-package dev.dispatch.engine.roster;
+package dev.dispatch.engine.table;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * What a roster remembers for some time: a hash table of numbers, packed into 256 arrays of bytes without spare room. Keys must be spread
  * evenly. What the table keeps depends only on its rows, not on their order, so a copy behaves like its original.
  */
-class PackedTable {
+public class PackedTable {
     /** Rows expire in so many steps within their retention, because each step reads the whole table. */
     private static final int EXPIRY_STEPS = 30;
 
@@ -33,7 +33,7 @@ class PackedTable {
      *
      * @param at in epoch milliseconds
      */
-    record Row(long high, long low, long at, long value) {}
+    public record Row(long high, long low, long at, long value) {}
 
     /**
      * The bytes of a row besides the eight of {@code high}, and how long it stays. Numbers have a sign.
@@ -42,7 +42,8 @@ class PackedTable {
      * @param unitMillis times are rounded up to it
      * @param bucketRows a full bucket drops its oldest row
      */
-    record Layout(int lowBytes, int timeBytes, long unitMillis, int valueBytes, long retentionMillis, int bucketRows) {}
+    public record Layout(
+            int lowBytes, int timeBytes, long unitMillis, int valueBytes, long retentionMillis, int bucketRows) {}
 
     private final Layout layout;
     private final int width;
@@ -58,25 +59,24 @@ class PackedTable {
     /** Whether the last row of that time may be gone. */
     private boolean isLatestRemoved;
 
-    PackedTable(Layout layout) {
+    public PackedTable(Layout layout) {
         this.layout = layout;
         this.width = Long.BYTES + layout.lowBytes() + layout.timeBytes() + layout.valueBytes();
     }
 
     /** The heap for the rows. */
-    long bytes() {
+    public long bytes() {
         return (long) size * width;
     }
 
-    @Nullable
-    Row find(long high, long low) {
+    public @Nullable Row find(long high, long low) {
         byte[] bucket = buckets.get((byte) low);
         int offset = bucket == null ? -1 : offset(bucket, high, low);
         return bucket == null || offset < 0 ? null : read(bucket, offset, (byte) low);
     }
 
     /** Adds a row, or replaces that of its key. Copies its bucket. */
-    void put(Row row) {
+    public void put(Row row) {
         remove(row.high(), row.low());
         byte key = (byte) row.low();
         byte[] before = buckets.getOrDefault(key, new byte[0]);
@@ -102,7 +102,7 @@ class PackedTable {
         oldestAt = Math.min(oldestAt, at);
     }
 
-    void remove(long high, long low) {
+    public void remove(long high, long low) {
         byte[] bucket = buckets.get((byte) low);
         int offset = bucket == null ? -1 : offset(bucket, high, low);
         if (bucket != null && offset >= 0) {
@@ -115,7 +115,7 @@ class PackedTable {
     }
 
     /** Adds the rows of another replica. Of two rows with one key, the higher value stays, and then the later time. */
-    void addAll(Stream<Row> others) {
+    public void addAll(Stream<Row> others) {
         Map<Byte, List<Row>> byBucket = Stream.concat(rows().stream(), others)
                 .collect(Collectors.toMap(
                         row -> new UUID(row.high(), row.low()), row -> row, BinaryOperator.maxBy(BY_VALUE)))
@@ -141,7 +141,7 @@ class PackedTable {
     }
 
     /** Drops rows whose time is over, each up to a thirtieth of its retention late. Cheap between two steps. */
-    void expire(long now) {
+    public void expire(long now) {
         long step = layout.retentionMillis() / EXPIRY_STEPS;
         long over = now - layout.retentionMillis();
         long limit = latestAt() < over ? over : Math.floorDiv(over, step) * step;
@@ -167,9 +167,9 @@ class PackedTable {
         return length == bucket.length ? bucket : Arrays.copyOf(bucket, length);
     }
 
-    /** When all rows can be dropped, in epoch milliseconds; {@link Roster#NEVER} if there are none. */
-    long lastExpiry() {
-        return size == 0 ? Roster.NEVER : latestAt() + layout.retentionMillis() + 1;
+    /** When all rows can be dropped, in epoch milliseconds; {@link Long#MAX_VALUE} if there are none. */
+    public long lastExpiry() {
+        return size == 0 ? Long.MAX_VALUE : latestAt() + layout.retentionMillis() + 1;
     }
 
     private long latestAt() {
@@ -186,7 +186,7 @@ class PackedTable {
     }
 
     /** All rows, the oldest first. */
-    List<Row> rows() {
+    public List<Row> rows() {
         List<Row> rows = new ArrayList<>(size);
         buckets.forEach((key, bucket) -> rows.addAll(rows(key, bucket)));
         rows.sort(BY_AGE);

@@ -1,11 +1,10 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.registry;
 
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.FreezeDetector;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.RosterClient;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,7 +35,7 @@ public final class ClusterWatch {
     private long changedAt;
     private volatile boolean isStopped;
 
-    ClusterWatch(RosterClient client, InstantSource clock, BooleanSupplier isSuspended) {
+    public ClusterWatch(RosterClient client, InstantSource clock, BooleanSupplier isSuspended) {
         this.client = client;
         this.clock = clock;
         this.isSuspended = isSuspended;
@@ -64,12 +63,12 @@ public final class ClusterWatch {
         isStopped = true;
     }
 
-    void subscribe(Runnable loop) {
+    public void subscribe(Runnable loop) {
         loops.add(loop);
     }
 
     /** Whether the others may have removed this instance, after a freeze. */
-    boolean isSuspended() {
+    public boolean isSuspended() {
         return isSuspended.getAsBoolean();
     }
 
@@ -86,7 +85,7 @@ public final class ClusterWatch {
     }
 
     /** Returns the pause until the next call, in milliseconds. The thread calls this, or a simulator in its place. */
-    long step() {
+    public long step() {
         Instances instances = client.instances();
         List<Object> present = List.of(
                 client.rosters().own(), instances.present(), instances.mandate(), client.isWritable(), isSuspended());

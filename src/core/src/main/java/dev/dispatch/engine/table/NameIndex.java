@@ -1,4 +1,4 @@
-package dev.dispatch.engine.roster;
+package dev.dispatch.engine.table;
 
 import java.util.Arrays;
 
@@ -6,20 +6,20 @@ import java.util.Arrays;
  * Maps names to slots by open addressing with linear probing: 8 to 16 bytes per name, where a {@code HashMap} takes 60.
  * The names stay in the column which the caller passes.
  */
-final class NameIndex {
-    static final int ABSENT = -1;
+public final class NameIndex {
+    public static final int ABSENT = -1;
 
     private static final int MIN_LENGTH = 16;
 
     private int[] slots = empty(MIN_LENGTH);
     private int size;
 
-    int find(String name, String[] names) {
+    public int find(String name, String[] names) {
         return slots[position(name, names)];
     }
 
     /** Adds a name which must not be present. */
-    void add(int slot, String[] names) {
+    public void add(int slot, String[] names) {
         if (2 * (size + 1) > slots.length) {
             resize(2 * slots.length, names);
         }
@@ -27,12 +27,12 @@ final class NameIndex {
         size++;
     }
 
-    void move(int from, int to, String[] names) {
+    public void move(int from, int to, String[] names) {
         slots[position(names[from], names)] = to;
     }
 
     /** Removes a name which must be present, and closes the gap in its probe sequence. */
-    void remove(int slot, String[] names) {
+    public void remove(int slot, String[] names) {
         int gap = position(names[slot], names);
         int mask = slots.length - 1;
         for (int next = (gap + 1) & mask; slots[next] != ABSENT; next = (next + 1) & mask) {

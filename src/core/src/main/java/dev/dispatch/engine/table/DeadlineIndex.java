@@ -1,4 +1,4 @@
-package dev.dispatch.engine.roster;
+package dev.dispatch.engine.table;
 
 import java.util.BitSet;
 import java.util.function.IntToLongFunction;
@@ -7,20 +7,20 @@ import java.util.function.IntToLongFunction;
  * Finds the slot with the earliest deadline: a tournament tree with 4 bytes a slot. Of equal deadlines, the lower slot comes first, so all
  * replicas agree, whatever their history. A change takes logarithmic time.
  */
-final class DeadlineIndex {
+public final class DeadlineIndex {
     private final IntToLongFunction deadlines;
     private final BitSet skipped = new BitSet();
 
     /** The winner of each inner node. Node {@code n} has the children {@code 2n} and {@code 2n + 1}; the slots follow the inner nodes. */
     private int[] winners = {};
 
-    /** {@code deadlines} gives {@link Roster#NEVER} for a slot that is not used. */
-    DeadlineIndex(IntToLongFunction deadlines) {
+    /** {@code deadlines} gives {@link Long#MAX_VALUE} for a slot that is not used. */
+    public DeadlineIndex(IntToLongFunction deadlines) {
         this.deadlines = deadlines;
     }
 
     /** Reads the deadlines of so many slots. */
-    void rebuild(int slots) {
+    public void rebuild(int slots) {
         winners = new int[slots];
         for (int node = slots - 1; node > 0; node--) {
             winners[node] = play(node);
@@ -28,7 +28,7 @@ final class DeadlineIndex {
     }
 
     /** Must be called after each change of a deadline. */
-    void update(int slot) {
+    public void update(int slot) {
         for (int node = (winners.length + slot) / 2; node > 0; node /= 2) {
             int winner = play(node);
             if (winner == winners[node] && winner != slot) {
@@ -38,22 +38,22 @@ final class DeadlineIndex {
         }
     }
 
-    /** The slot of {@link #earliest}, unless that is {@link Roster#NEVER}. */
-    int first() {
+    /** The slot of {@link #earliest}, unless that is {@link Long#MAX_VALUE}. */
+    public int first() {
         return winner(1);
     }
 
-    long earliest() {
-        return winners.length == 0 ? Roster.NEVER : deadline(first());
+    public long earliest() {
+        return winners.length == 0 ? Long.MAX_VALUE : deadline(first());
     }
 
     /** Leaves a slot out until {@link #restoreSkipped}. No slot may move meanwhile. */
-    void skip(int slot) {
+    public void skip(int slot) {
         skipped.set(slot);
         update(slot);
     }
 
-    void restoreSkipped() {
+    public void restoreSkipped() {
         for (int slot = skipped.nextSetBit(0); slot >= 0; slot = skipped.nextSetBit(slot)) {
             skipped.clear(slot);
             update(slot);
@@ -72,6 +72,6 @@ final class DeadlineIndex {
     }
 
     private long deadline(int slot) {
-        return skipped.get(slot) ? Roster.NEVER : deadlines.applyAsLong(slot);
+        return skipped.get(slot) ? Long.MAX_VALUE : deadlines.applyAsLong(slot);
     }
 }

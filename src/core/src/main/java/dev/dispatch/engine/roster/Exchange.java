@@ -1,0 +1,76 @@
+package dev.dispatch.engine.roster;
+
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a process tells a {@link WorkerRoster}, in exchange for due turns.
+ *
+ * @param here the member of the process, now
+ * @param request null if the roster does not live there: a former home only delivers its last results
+ * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
+ * @param running the tokens of attempts without a result yet
+ * @param term see {@link WorkerRoster#enter}
+ */
+@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+public record Exchange(
+        Placement here,
+        UUID process,
+        @Nullable Request request,
+        long firstToken,
+        Results results,
+        long[] running,
+        long term) {
+    /** The same from a former home. */
+    public Exchange fromElsewhere() {
+        return new Exchange(here, process, null, firstToken, results, running, term);
+    }
+
+    /**
+     * The home of a roster asks for due turns.
+     *
+     * @param processes those of the cluster; attempts at others are lost
+     * @param isOutnumbered whether the home may be on the smaller side of a split
+     * @param limit how many turns it can take
+     * @param takesSuspect whether one of them may be {@linkplain WorkerEntry#isSuspect suspect}
+     * @param awaitsStore whether a turn begins only when the store has the state before it
+     */
+    public record Request(
+            Set<UUID> processes, boolean isOutnumbered, int limit, boolean takesSuspect, boolean awaitsStore) {}
+
+    /**
+     * The answer to an exchange.
+     *
+     * @param due the workers whose turns the process must run now, with their {@link WorkerEntry#attempt}
+     * @param revoked the running attempts whose results will be refused
+     * @param nextTurnAt when the next turn is due that no process has yet
+     * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
+     * @param hasSuspect whether the turn of a suspect is due that no process has yet
+     * @param awaitsSave whether a due turn waits for the store
+     * @param isAtHome false if the roster is elsewhere or not loaded; then it has no {@link Watcher}
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    public record Answer(
+            List<WorkerSnapshot> due,
+            long[] revoked,
+            long nextTurnAt,
+            long waitingSince,
+            boolean hasSuspect,
+            boolean awaitsSave,
+            boolean isAtHome) {
+        public Answer(long[] revoked) {
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, false);
+        }
+    }
+
+    /** Hears what happens to a roster between two exchanges of its home. Runs on the partition thread, so it must not block. */
+    public interface Watcher {
+        /** A turn is due at this time, earlier than the last answer or call said. */
+        void dueAt(long time);
+
+        /** The roster has moved, or another object takes its place. No more calls follow. */
+        void replaced();
+    }
+}
