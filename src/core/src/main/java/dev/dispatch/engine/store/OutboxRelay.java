@@ -16,6 +16,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +98,11 @@ public final class OutboxRelay {
         polledAt = clock.millis();
         hasRest = true;
         Set<RosterId> writable = new HashSet<>(loaded.keySet());
-        writable.removeIf(id -> !kind(id).isWritable());
+        Map<String, Long> terms = new HashMap<>();
+        kinds.forEach((name, kind) -> terms.put(name, kind.term()));
+        // After a merge, the rest of a page would reach the copy of another side, which lacks the rows before
+        Predicate<RosterId> mayChange = id -> kind(id).isWritable() && kind(id).term() == termOf(id, terms);
+        writable.removeIf(mayChange.negate());
         if (skipped.size() > MAX_SKIPPED || Math.abs(polledAt - skippedAt) >= POLL_MILLIS / 2) {
             skipped.clear();
         }
@@ -107,15 +113,15 @@ public final class OutboxRelay {
                 .add(each));
         int names = rows.size();
         Set<String> waiting = new HashSet<>();
-        rows.keySet().stream()
-                .filter(name -> !writable.contains(name.roster()))
-                .toList()
-                .forEach(name -> {
-                    rows.remove(name);
-                    waiting.add(name.worker());
-                });
         while (!rows.isEmpty()) {
-            applyFirst(rows, loaded, waiting);
+            rows.keySet().stream()
+                    .filter(name -> !writable.contains(name.roster()) || !mayChange.test(name.roster()))
+                    .toList()
+                    .forEach(name -> {
+                        rows.remove(name);
+                        waiting.add(name.worker());
+                    });
+            applyFirst(rows, loaded, terms, waiting);
         }
         skippedAt = skipped.isEmpty() ? clock.millis() : skippedAt;
         skipped.addAll(waiting);
@@ -129,7 +135,10 @@ public final class OutboxRelay {
 
     /** Applies and removes the first row of each name. If that row must wait, it removes all rows of the name. */
     private void applyFirst(
-            Map<Name, Queue<Outbox.Committed>> rows, Map<RosterId, UnsavedChanges> loaded, Set<String> waiting) {
+            Map<Name, Queue<Outbox.Committed>> rows,
+            Map<RosterId, UnsavedChanges> loaded,
+            Map<String, Long> terms,
+            Set<String> waiting) {
         Map<Name, WorkerLookup> present = findReplaced(rows);
         long now = clock.millis();
         Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
@@ -144,7 +153,7 @@ public final class OutboxRelay {
                         .submit(
                                 id.key(),
                                 WorkerCommand.InTerm.of(
-                                        kind(id).term(),
+                                        termOf(id, terms),
                                         new ApplyOutbox(
                                                 Objects.requireNonNull(loaded.get(id))
                                                         .from(),
@@ -194,6 +203,10 @@ public final class OutboxRelay {
                 command,
                 row.operation() == OutboxRow.Operation.PUT ? put : ApplyOutbox.ANY,
                 committed.isFollowed());
+    }
+
+    private static long termOf(RosterId roster, Map<String, Long> terms) {
+        return Objects.requireNonNull(terms.get(roster.kind()));
     }
 
     private Kind kind(RosterId roster) {

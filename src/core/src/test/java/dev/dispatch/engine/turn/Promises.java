@@ -40,6 +40,9 @@ final class Promises {
         final long version;
         boolean mayEnd;
 
+        /** Whether another side has acted too, and may have enlisted a namesake. */
+        boolean isContested;
+
         Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, @Nullable Roster roster) {
             WorkerSnapshot worker = roster == null ? null : roster.find(name);
             this.enlistedAt = enlistedAt(roster, name);
@@ -53,7 +56,9 @@ final class Promises {
         }
 
         boolean isKeptBy(@Nullable WorkerSnapshot worker) {
-            return (worker == null || !worker.lives()) ? mayEnd : holds.test(worker);
+            return (worker == null || !worker.lives())
+                    ? mayEnd
+                    : holds.test(worker) || (isContested && worker.enlistedAt() > enlistedAt);
         }
 
         /**
@@ -106,6 +111,7 @@ final class Promises {
                 call,
                 holds,
                 side.partitions.get(world.key(name)).backup.getValue());
+        promise.isContested = call == Call.TERMINATE && world.invariants.mandates.haveBothActed();
         if (isStored(promise) || !hasLapsed(name, asOf)) {
             promises.removeIf(earlier -> call == null && earlier.call == null && earlier.name.equals(name));
             promises.add(promise);

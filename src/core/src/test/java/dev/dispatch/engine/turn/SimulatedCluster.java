@@ -216,8 +216,10 @@ final class SimulatedCluster {
             Runnable failed) {
         Consumer<Runnable> reply = answer -> time.briefly(world.latency(), () -> time.when(sender::isAwake, answer));
         Runnable lost = () -> reply.accept(failed);
+        int merges = sender.merges;
         Runnable arrive = () -> {
-            if (!sender.isAlive || world.losesMessage()) {
+            // A reset for a merge fails all invocations of a member
+            if (!sender.isAlive || sender.merges != merges || world.losesMessage()) {
                 lost.run();
                 return;
             }
