@@ -183,7 +183,10 @@ public class Instances {
             last = new View(
                     members,
                     members.stream().map(Member::getUuid).collect(Collectors.toUnmodifiableSet()),
-                    members.stream().map(Instances::process).collect(Collectors.toUnmodifiableSet()),
+                    members.stream()
+                            .filter(member -> member.getAttribute(MemberConfig.PROCESS) != null)
+                            .map(Instances::process)
+                            .collect(Collectors.toUnmodifiableSet()),
                     members.stream().filter(member -> !member.isLiteMember()).count());
             view = last;
         }

@@ -30,7 +30,6 @@ final class Mandates {
     private final Set<Side> haveLostDatabase = new HashSet<>();
 
     private long oustingTerm;
-    private long oustedAt;
 
     Mandates(WorkerSimulation world) {
         this.world = world;
@@ -105,7 +104,6 @@ final class Mandates {
                 haveActed.remove(side);
                 side.isOusted = true;
                 oustingTerm = term(other);
-                oustedAt = world.time.now();
                 other.partitions.forEach(partition -> world.invariants.goesOnWith(partition));
             }
         }
@@ -122,11 +120,6 @@ final class Mandates {
         }
         Set<UUID> voters = world.store.table.voters();
         return Collections.disjoint(voters, beating) && !Collections.disjoint(voters, side.processes);
-    }
-
-    /** Whether a split lasts in which two sides have acted. */
-    boolean haveBothActed() {
-        return oustedAt >= world.cluster.splitAt && oustedAt > 0 && world.invariants.wasDivided(world.time.now());
     }
 
     void rejoined(Side side, Side into) {

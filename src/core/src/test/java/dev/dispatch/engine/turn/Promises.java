@@ -40,7 +40,7 @@ final class Promises {
         final long version;
         boolean mayEnd;
 
-        /** Whether another side has acted too, and may have enlisted a namesake. */
+        /** Whether its side has gone on from the store during a split, so another side may hold a namesake that the store lacks. */
         boolean isContested;
 
         Promise(Side side, String name, @Nullable Call call, Predicate<WorkerSnapshot> holds, @Nullable Roster roster) {
@@ -111,7 +111,9 @@ final class Promises {
                 call,
                 holds,
                 side.partitions.get(world.key(name)).backup.getValue());
-        promise.isContested = call == Call.TERMINATE && world.invariants.mandates.haveBothActed();
+        promise.isContested = call == Call.TERMINATE
+                && world.invariants.wasDivided(world.time.now())
+                && hasLapsed(name, world.cluster.splitAt);
         if (isStored(promise) || !hasLapsed(name, asOf)) {
             promises.removeIf(earlier -> call == null && earlier.call == null && earlier.name.equals(name));
             promises.add(promise);
