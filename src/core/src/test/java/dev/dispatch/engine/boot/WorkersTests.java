@@ -103,6 +103,7 @@ class WorkersTests {
         }
     }
 
+    private final String cluster = "workers-" + System.nanoTime();
     private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
 
     private Workers<Counter> start(String... settings) {
@@ -110,7 +111,7 @@ class WorkersTests {
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
                 .properties(
-                        "dispatch.cluster.name=workers-" + System.nanoTime() / 1_000_000_000_000L,
+                        "dispatch.cluster.name=" + cluster,
                         "spring.config.name=none",
                         "logging.level.com.hazelcast=error")
                 .run(settings);
