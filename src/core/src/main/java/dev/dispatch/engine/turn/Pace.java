@@ -9,7 +9,7 @@ package dev.dispatch.engine.turn;
 final class Pace {
     static final long MAX_SPACING_MILLIS = 125;
 
-    /** The shortest recent pause of a worker has room for at least so many rounds. */
+    /** At least this many rounds fit into the shortest recent pause of a worker. */
     private static final int ROUNDS_PER_PAUSE = 16;
 
     private static final long MAX_RIDE_MILLIS = 200;
