@@ -51,6 +51,7 @@ class ArchitectureTest {
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
             "engine.table",
+            "engine.history",
             "engine.roster",
             "engine.schedule",
             "registry",
@@ -149,13 +150,18 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule rostersArePlainJava = classes()
             .that()
-            .resideInAnyPackage("dev.dispatch.engine.table", "dev.dispatch.engine.roster", "dev.dispatch.center.replay")
+            .resideInAnyPackage(
+                    "dev.dispatch.engine.table",
+                    "dev.dispatch.engine.history",
+                    "dev.dispatch.engine.roster",
+                    "dev.dispatch.center.replay")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "java..",
                     "org.jspecify..",
                     "dev.dispatch.engine.table",
+                    "dev.dispatch.engine.history",
                     "dev.dispatch.engine.roster",
                     "dev.dispatch.center.replay");
 

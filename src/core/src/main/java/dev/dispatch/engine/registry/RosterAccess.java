@@ -81,7 +81,7 @@ public interface RosterAccess {
         Map<Integer, WorkerSelection> parts = byKey(selection);
         String search = selection.search();
         if (search != null && !StandardCharsets.US_ASCII.newEncoder().canEncode(search)) {
-            WorkerSelection none = new WorkerSelection(List.of(), null, selection.enlistedUntil());
+            WorkerSelection none = new WorkerSelection(List.of(), null, selection.enlistedUntil(), selection.filter());
             parts.replaceAll((key, part) -> none); // such a roster may have executed the command before
             WorkerQuery query = new WorkerQuery(search, WorkerOrder.NAME, false, null);
             query(keys(), new RosterQuery.SelectWorkers(query, Integer.MAX_VALUE))

@@ -1,13 +1,19 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.history.Activity;
+import dev.dispatch.engine.history.FailureGroup;
+import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.table.DeadlineIndex;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The columns of a {@link WorkerRoster}, with an index of deadlines. A worker that only sleeps has no object but its name and state. */
+/** The columns of a {@link WorkerRoster}, with an index of deadlines. A worker that only sleeps has no object but its name, state and history. */
 final class EntryColumns extends WorkerColumns {
     private static final int VERSION = 0;
     private static final int LAST_DUE_AT = 1;
@@ -16,6 +22,11 @@ final class EntryColumns extends WorkerColumns {
     private static final int TERM = 4;
     private static final int TOOK_AND_EDIT = 5;
     private static final int WIDTH = 6;
+
+    /** A roster has so many workers if its kind has some 10,000. */
+    private static final int MAX_DETAILED = 200;
+
+    private static final int MAX_EARLIER_LINES = 2_000;
 
     final DeadlineIndex deadlines = new DeadlineIndex(this::dueAt);
 
@@ -26,6 +37,10 @@ final class EntryColumns extends WorkerColumns {
     private final BitSet running = new BitSet();
     private long[] numbers = {};
     private byte[][] states = {};
+    private @Nullable History[] histories = {};
+
+    /** The lines of all histories together. */
+    private int lines;
 
     /** The entries of workers that run, are held or paused, or have failed. */
     private @Nullable WorkerEntry[] eventful = {};
@@ -54,7 +69,8 @@ final class EntryColumns extends WorkerColumns {
                         numbers[row + SCHEDULE],
                         numbers[row + PLANNED_AT],
                         (int) numbers[row + TOOK_AND_EDIT],
-                        numbers[row + TERM]);
+                        numbers[row + TERM],
+                        histories[slot]);
     }
 
     /** Must also follow each change of {@link #nextTurnAt}. */
@@ -73,6 +89,7 @@ final class EntryColumns extends WorkerColumns {
         eventful[slot] = sleeps ? null : entry;
         running.set(slot, entry.attempt() != null);
         states[slot] = entry.state();
+        setHistory(slot, entry.history());
         int row = slot * WIDTH;
         numbers[row + VERSION] = entry.version();
         numbers[row + LAST_DUE_AT] = entry.lastDueAt();
@@ -81,6 +98,66 @@ final class EntryColumns extends WorkerColumns {
         numbers[row + TERM] = entry.term();
         numbers[row + TOOK_AND_EDIT] =
                 ((long) entry.tookMillis() << Integer.SIZE) | Integer.toUnsignedLong(entry.edit());
+    }
+
+    private void setHistory(int slot, @Nullable History history) {
+        lines += History.length(history) - History.length(histories[slot]);
+        histories[slot] = history;
+    }
+
+    int lines() {
+        return lines;
+    }
+
+    /** Bounds the histories of a roster to some 100 kB, besides the last lines of each worker. */
+    History.Room room() {
+        if (size() <= MAX_DETAILED) {
+            return History.Room.ALL;
+        }
+        return lines - size() < MAX_EARLIER_LINES ? History.Room.FAILURES : History.Room.LITTLE;
+    }
+
+    @Override
+    boolean matches(int slot, WorkerQuery.Filter filter) {
+        WorkerEntry entry = eventful[slot];
+        return switch (filter.condition()) {
+            case OVERDUE -> dueSince(slot) < filter.now() - Activity.OVERDUE_MILLIS;
+            case RUNNING -> entry != null && entry.attempt() != null;
+            case PAUSED -> entry != null && entry.paused();
+            case FAILING ->
+                entry != null
+                        && entry.failure() != null
+                        && entry.isFailing()
+                        && (filter.cause() == 0
+                                || FailureGroup.includes(
+                                        filter.cause(), entry.failure().cause()));
+        };
+    }
+
+    /** Adds the turns that wait to the activity. */
+    Survey survey(Activity activity, long now) {
+        List<FailureGroup> failing = new ArrayList<>();
+        int paused = 0;
+        int overdue = 0;
+        for (int slot = 0; slot < size(); slot++) {
+            WorkerEntry entry = eventful[slot];
+            if (entry != null && entry.failure() != null && entry.isFailing()) {
+                WorkerEntry.Failure last = entry.failure();
+                failing.add(new FailureGroup(last.cause(), 1, name[slot], last.message(), last.since(), last.at()));
+            }
+            paused += entry != null && entry.paused() ? 1 : 0;
+            if (dueSince(slot) < now - Activity.OVERDUE_MILLIS) {
+                overdue++;
+                activity.waited(dueSince(slot), now, true);
+            }
+        }
+        return new Survey(
+                size(), paused, running.cardinality(), overdue, FailureGroup.join(failing.stream()), activity.rows());
+    }
+
+    /** See {@link WorkerEntry#dueSince}. */
+    long dueSince(int slot) {
+        return Math.max(dueAt(slot), numbers[slot * WIDTH + VERSION]);
     }
 
     /** When the next attempt may begin; {@link Roster#NEVER} if that depends on something else than time. */
@@ -138,12 +215,14 @@ final class EntryColumns extends WorkerColumns {
     private void allocate(int capacity) {
         numbers = Arrays.copyOf(numbers, capacity * WIDTH);
         states = Arrays.copyOf(states, capacity);
+        histories = Arrays.copyOf(histories, capacity);
         eventful = Arrays.copyOf(eventful, capacity);
     }
 
     @Override
     protected void clearState(int slot) {
         states[slot] = null;
+        setHistory(slot, null);
         eventful[slot] = null;
         running.clear(slot);
         unlisted.clear(slot);

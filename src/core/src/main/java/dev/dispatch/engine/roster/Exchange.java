@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What a process tells a {@link WorkerRoster}, in exchange for due turns.
  *
  * @param here the member of the process, now
+ * @param host of the process
  * @param request null if the roster does not live there: a former home only delivers its last results
  * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
  * @param running the tokens of attempts without a result yet
@@ -18,14 +19,19 @@ import org.jspecify.annotations.Nullable;
 public record Exchange(
         Placement here,
         UUID process,
+        String host,
         @Nullable Request request,
         long firstToken,
         Results results,
         long[] running,
         long term) {
+    public Exchange {
+        host = host.intern(); // each history refers to it
+    }
+
     /** The same from a former home. */
     public Exchange fromElsewhere() {
-        return new Exchange(here, process, null, firstToken, results, running, term);
+        return new Exchange(here, process, host, null, firstToken, results, running, term);
     }
 
     /**

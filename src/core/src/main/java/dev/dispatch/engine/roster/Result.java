@@ -1,15 +1,19 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.history.FailureGroup;
+import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What came of an attempt, how a new worker begins, or its new deadline.
  *
- * @param state the next state; null unless the attempt was completed
+ * @param state the next or last state; null after a failure, and if a worker finishes without one
  * @param next when the next turn or attempt is due
  * @param failure why the attempt failed; empty if it did not
  * @param tookMillis the duration of the attempt
+ * @param trace the id of the trace of an attempt; for a new worker, see {@link #ofNew}
+ * @param cause of a failure; see {@link FailureGroup}
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record Result(
@@ -20,8 +24,9 @@ public record Result(
         String failure,
         Outcome outcome,
         int tookMillis,
-        @Nullable String trace) {
-    /** A result without a trace. */
+        @Nullable String trace,
+        long cause) {
+    /** A result without a trace and a cause. */
     public Result(
             String name,
             long token,
@@ -30,7 +35,7 @@ public record Result(
             String failure,
             Outcome outcome,
             int tookMillis) {
-        this(name, token, state, next, failure, outcome, tookMillis, null);
+        this(name, token, state, next, failure, outcome, tookMillis, null, 0);
     }
 
     public static Result ofNew(String name, byte[] state, Deadline first) {
@@ -39,7 +44,7 @@ public record Result(
 
     /** {@code trace} is the trace context of the caller, which the first turn continues. */
     public static Result ofNew(String name, byte[] state, Deadline first, @Nullable String trace) {
-        return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0, trace);
+        return new Result(name, 0, state, first, "", Outcome.COMPLETED, 0, trace, 0);
     }
 
     /** For {@link WorkerRoster#reschedule}. */
@@ -49,6 +54,16 @@ public record Result(
 
     public boolean isFailure() {
         return outcome == Outcome.FAILED || outcome == Outcome.OUT_OF_MEMORY;
+    }
+
+    /** The line of the attempt that has this result. */
+    History line(WorkerEntry.Attempt attempt) {
+        History.Outcome ended = switch (outcome) {
+            case COMPLETED -> History.Outcome.COMPLETED;
+            case FINISHED -> History.Outcome.FINISHED;
+            case FAILED, OUT_OF_MEMORY -> History.Outcome.FAILED;
+        };
+        return History.of(attempt.since(), tookMillis, ended, attempt.host(), isFailure() ? failure : null, trace);
     }
 
     /** How an attempt has ended. */

@@ -18,7 +18,7 @@ public record Results(byte[] packed) {
     private static final int NULL = -1;
 
     /** The bytes of a result besides its texts and state. */
-    private static final int FIXED_BYTES = 4 * Long.BYTES + 5 * Integer.BYTES + 1;
+    private static final int FIXED_BYTES = 5 * Long.BYTES + 5 * Integer.BYTES + 1;
 
     public static Results of(List<Result> results) {
         int most = 0;
@@ -38,7 +38,8 @@ public record Results(byte[] packed) {
             put(out, result.failure().getBytes(UTF_8))
                     .put((byte) result.outcome().ordinal())
                     .putInt(result.tookMillis());
-            put(out, result.trace() == null ? null : result.trace().getBytes(UTF_8));
+            put(out, result.trace() == null ? null : result.trace().getBytes(UTF_8))
+                    .putLong(result.cause());
         }
         return new Results(Arrays.copyOf(out.array(), out.position()));
     }
@@ -57,7 +58,8 @@ public record Results(byte[] packed) {
                     Objects.requireNonNull(text(in)),
                     OUTCOMES[in.get()],
                     in.getInt(),
-                    text(in)));
+                    text(in),
+                    in.getLong()));
         }
     }
 

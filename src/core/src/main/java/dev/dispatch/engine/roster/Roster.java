@@ -132,7 +132,7 @@ public abstract class Roster {
         }
     }
 
-    private void bury(WorkerSnapshot ended) {
+    void bury(WorkerSnapshot ended) {
         Tombstone.Cause cause = Objects.requireNonNullElse(ended.cause(), Tombstone.Cause.TERMINATED);
         tombstones(cause).put(ended.name(), new Tombstone(cause, ended.endedAt(), ended.enlistedAt(), ended.turns()));
     }

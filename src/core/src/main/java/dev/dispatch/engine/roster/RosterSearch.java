@@ -69,7 +69,7 @@ final class RosterSearch {
     private IntStream selected(int interval) {
         int slots = (workers.size() + interval - 1) / interval;
         return IntStream.range(0, slots).map(place -> place * interval).filter(slot -> {
-            if (!query.matches(workers.name[slot])) {
+            if (!query.matches(workers, slot)) {
                 return false;
             }
             matching++;

@@ -21,7 +21,7 @@ public record Tombstone(Cause cause, long at, long enlistedAt, int turns) {
 
     /** Why a worker is gone. */
     public enum Cause {
-        /** A replayed turn has ended it. The name is part of the protocol and of stores. */
+        /** Its own turn has ended it. The name is part of the protocol and of stores. */
         FALLEN,
 
         TERMINATED

@@ -40,6 +40,10 @@ public abstract class WorkerColumns {
     /** Frees what a slot held that is no longer used. */
     protected void clearState(int slot) {}
 
+    boolean matches(int slot, WorkerQuery.Filter filter) {
+        throw new UnsupportedOperationException("Only the workers of applications have filters");
+    }
+
     /** One of the {@link SortKeys} in each slot. */
     protected IntToLongFunction numbers(String key) {
         return slot -> keys.number(key, state(slot));

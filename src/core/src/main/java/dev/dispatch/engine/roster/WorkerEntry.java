@@ -1,5 +1,7 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.history.FailureGroup;
+import dev.dispatch.engine.history.History;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param schedule see {@link Deadline}, as for {@code plannedAt}
  * @param edit the checksum of all states that callers have set instead of another one; 0 before the first. Part of the id of a turn
  * @param term of the cluster at the last change; see {@link WorkerRoster#enter}
+ * @param history null before the end of the first attempt
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 public record WorkerEntry(
@@ -39,7 +42,8 @@ public record WorkerEntry(
         long schedule,
         long plannedAt,
         int edit,
-        long term) {
+        long term,
+        @Nullable History history) {
     public static final long NO_TURN = Long.MIN_VALUE;
 
     /** The attempt after so many losses is the last one until somebody resumes the worker. */
@@ -60,7 +64,10 @@ public record WorkerEntry(
             .thenComparingInt(WorkerEntry::edit)
             .thenComparingInt(WorkerEntry::losses)
             .thenComparingInt(WorkerEntry::tookMillis)
-            .thenComparing(entry -> String.valueOf(entry.failure));
+            .thenComparing(entry -> String.valueOf(entry.failure))
+            .thenComparing(
+                    WorkerEntry::history,
+                    (a, b) -> Objects.equals(a, b) ? 0 : String.valueOf(a).compareTo(String.valueOf(b)));
 
     public static final SortKeys<WorkerEntry> SORT_KEYS = new SortKeys<>(
             WorkerEntry.class,
@@ -80,20 +87,26 @@ public record WorkerEntry(
      * @param since when the first one failed
      * @param at when the last one failed
      * @param message of the last one
+     * @param cause see {@link FailureGroup}; 0 derives it from the message
      */
-    public record Failure(int attempts, long dueAt, long since, long at, String message) {}
+    public record Failure(int attempts, long dueAt, long since, long at, String message, long cause) {
+        public Failure {
+            cause = cause != 0 ? cause : FailureGroup.cause(0, message, "");
+        }
+    }
 
     /**
      * A running attempt.
      *
      * @param token unique; only its result is committed
-     * @param process where it runs
+     * @param process where it runs, as is {@code host}
      * @param since when the process got it
      * @param trace see {@link Result#ofNew}; null after the first turn
      */
     public record Attempt(
             long token,
             UUID process,
+            String host,
             long dueAt,
             long since,
             @Nullable String trace) {}
@@ -126,7 +139,7 @@ public record WorkerEntry(
 
     /** The entry of a new worker. */
     public WorkerEntry(byte[] state, Deadline first, long now) {
-        this(state, now, NO_TURN, 0, 0, false, 0, null, null, first.schedule(), first.plannedAt(), 0, 0);
+        this(state, now, NO_TURN, 0, 0, false, 0, null, null, first.schedule(), first.plannedAt(), 0, 0, null);
     }
 
     /** The entry of a worker of a {@link WorkerRoster}. */
@@ -199,7 +212,8 @@ public record WorkerEntry(
                         ended,
                         now,
                         "Paused, as an instance ended or ran out of memory during this turn, %d times in a row"
-                                .formatted(lost))
+                                .formatted(lost),
+                        0)
                 : failure;
         return with(nextVersion, tookMillis, until, paused || isSuspect(), lost, cause, null);
     }
@@ -218,11 +232,19 @@ public record WorkerEntry(
                 next.schedule(),
                 next.plannedAt(),
                 edit,
-                term);
+                term,
+                history);
     }
 
-    WorkerEntry failed(String message, Attempt ended, int took, long now, long nextVersion) {
-        return with(nextVersion, took, heldUntil, paused, 0, failure(ended, now, message), null);
+    WorkerEntry failed(Result result, Attempt ended, long now, long nextVersion) {
+        return with(
+                nextVersion,
+                result.tookMillis(),
+                heldUntil,
+                paused,
+                0,
+                failure(ended, now, result.failure(), result.cause()),
+                null);
     }
 
     WorkerEntry updated(byte[] nextState, boolean isEqual, Deadline next, long nextVersion) {
@@ -240,7 +262,8 @@ public record WorkerEntry(
                 next.schedule(),
                 next.plannedAt(),
                 nextEdit,
-                term);
+                term,
+                history);
     }
 
     private int checksum(byte[] nextState) {
@@ -265,30 +288,31 @@ public record WorkerEntry(
                 next.schedule(),
                 next.plannedAt(),
                 edit,
-                term);
+                term,
+                history);
     }
 
     WorkerEntry steered(boolean nowPaused, long nextVersion) {
         return with(nextVersion, tookMillis, 0, nowPaused, 0, failure, attempt);
     }
 
-    WorkerEntry changedIn(long present) {
-        return present <= term
-                ? this
-                : new WorkerEntry(
-                        state,
-                        version,
-                        lastDueAt,
-                        tookMillis,
-                        heldUntil,
-                        paused,
-                        losses,
-                        failure,
-                        attempt,
-                        schedule,
-                        plannedAt,
-                        edit,
-                        present);
+    /** The entry after a change in a term. */
+    WorkerEntry changedIn(long present, @Nullable History attempts) {
+        return new WorkerEntry(
+                state,
+                version,
+                lastDueAt,
+                tookMillis,
+                heldUntil,
+                paused,
+                losses,
+                failure,
+                attempt,
+                schedule,
+                plannedAt,
+                edit,
+                Math.max(term, present),
+                attempts);
     }
 
     /** An entry with the same state and schedule. */
@@ -313,17 +337,18 @@ public record WorkerEntry(
                 schedule,
                 plannedAt,
                 edit,
-                term);
+                term,
+                history);
     }
 
-    private Failure failure(Attempt ended, long now, String message) {
+    private Failure failure(Attempt ended, long now, String message, long cause) {
         long since = failure != null && isFailing() ? failure.since() : now;
-        return new Failure(failedAttempts() + 1, turnDueAt(ended.dueAt()), since, now, message);
+        return new Failure(failedAttempts() + 1, turnDueAt(ended.dueAt()), since, now, message, cause);
     }
 
     private @Nullable Failure past() {
         return failure != null && isFailing()
-                ? new Failure(0, failure.dueAt(), failure.since(), failure.at(), failure.message())
+                ? new Failure(0, failure.dueAt(), failure.since(), failure.at(), failure.message(), failure.cause())
                 : failure;
     }
 }

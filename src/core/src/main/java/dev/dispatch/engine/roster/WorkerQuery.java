@@ -1,5 +1,6 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.history.FailureGroup;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,16 +9,40 @@ import org.jspecify.annotations.Nullable;
  * @param search part of the name, case-insensitive; empty for all
  * @param descending reverses the whole order, including the names that break ties
  * @param after excludes this worker and all before it; it may live in another roster
+ * @param filter null for all workers
  */
 public record WorkerQuery(
         String search,
         WorkerOrder order,
         boolean descending,
-        @Nullable WorkerSnapshot after) {
+        @Nullable WorkerSnapshot after,
+        @Nullable Filter filter) {
     private static final char LAST_ASCII = 0x7f;
 
+    /**
+     * Selects the workers of an application that are in a condition at some time.
+     *
+     * @param cause of a {@link FailureGroup} of the failing ones; 0 for all
+     */
+    public record Filter(Condition condition, long cause, long now) {
+        public enum Condition {
+            FAILING,
+            RUNNING,
+            OVERDUE,
+            PAUSED
+        }
+    }
+
+    public WorkerQuery(String search, WorkerOrder order, boolean descending, @Nullable WorkerSnapshot after) {
+        this(search, order, descending, after, null);
+    }
+
+    boolean matches(WorkerColumns workers, int slot) {
+        return (filter == null || workers.matches(slot, filter)) && matches(workers.name[slot]);
+    }
+
     public WorkerQuery startingAfter(WorkerSnapshot worker) {
-        return new WorkerQuery(search, order, descending, worker);
+        return new WorkerQuery(search, order, descending, worker, filter);
     }
 
     /** Compares first letters before it calls {@code regionMatches}, which alone takes five times as long. */

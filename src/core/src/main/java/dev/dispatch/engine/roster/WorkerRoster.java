@@ -1,11 +1,15 @@
 package dev.dispatch.engine.roster;
 
+import dev.dispatch.engine.history.Activity;
+import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.roster.Exchange.Answer;
 import dev.dispatch.engine.roster.Exchange.Request;
 import dev.dispatch.engine.roster.Exchange.Watcher;
 import dev.dispatch.engine.roster.Result.Outcome;
 import dev.dispatch.engine.roster.WorkerEntry.Attempt;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.table.BoundedLog;
 import dev.dispatch.engine.table.DeadlineIndex;
 import dev.dispatch.engine.table.NameIndex;
 import java.util.ArrayList;
@@ -23,6 +27,7 @@ import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,13 +51,22 @@ public final class WorkerRoster extends Roster {
     /** The turns of a worker are saved at most once in this period. */
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
-    /** The heap for one copy of a worker without its name and state, and for a trace or a failure. */
-    private static final int WORKER_BYTES = 170;
+    /** The heap for one copy of a worker that has taken a turn, without its name and state, and for a trace or a failure. */
+    private static final int WORKER_BYTES = 170 + History.LINE_BYTES;
 
     private static final int ENTRY_BYTES = 150;
 
+    private static final int ENDS_BYTES = 24_000;
+
     private final EntryColumns workers;
     private final Home home;
+
+    /** The workers that have ended last. A store has the earlier ones. */
+    private final BoundedLog<WorkerSnapshot> ends = new BoundedLog<>(
+            ENDS_BYTES,
+            ended -> ENTRY_BYTES + bytes(ended.name(), WorkerEntry.of(ended).state()));
+
+    private Activity activity = new Activity();
 
     /** The running attempts of workers that were terminated, by name. */
     private final Map<String, Attempt> orphans = new TreeMap<>();
@@ -133,7 +147,9 @@ public final class WorkerRoster extends Roster {
             boolean isOutnumbered,
             boolean isMerged,
             long[] terms,
-            boolean isStale) {}
+            boolean isStale,
+            List<WorkerSnapshot> ends,
+            int[] activity) {}
 
     public WorkerRoster() {
         this(new Home());
@@ -163,6 +179,8 @@ public final class WorkerRoster extends Roster {
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
         restored.lineage = new Lineage(extras.terms(), extras.isStale());
+        extras.ends().forEach(restored.ends::add);
+        restored.activity = new Activity(extras.activity());
         restored.workers.loadEntries(extras.entries());
         restored.workers.unlisted.or(BitSet.valueOf(extras.unlisted()));
         for (int i = 0; i < extras.orphans().length; i++) {
@@ -195,7 +213,9 @@ public final class WorkerRoster extends Roster {
                 isOutnumbered,
                 isMerged,
                 lineage.terms(),
-                lineage.isStale());
+                lineage.isStale(),
+                ends.items(),
+                activity.rows());
     }
 
     @Override
@@ -263,6 +283,10 @@ public final class WorkerRoster extends Roster {
     private WorkerRoster plus(WorkerRoster other, boolean isStale) {
         WorkerRoster merged = (WorkerRoster) super.mergedWith(other);
         merged.lineage = lineage.plus(other.lineage, isStale);
+        Stream.concat(ends.items().stream(), other.ends.items().stream())
+                .distinct()
+                .sorted(Comparator.comparingLong(WorkerSnapshot::endedAt).thenComparing(WorkerSnapshot::name))
+                .forEach(merged.ends::add);
         return merged;
     }
 
@@ -290,9 +314,29 @@ public final class WorkerRoster extends Roster {
         }
     }
 
+    /** Tombstones do not tell how a worker has ended. */
+    @Override
+    void bury(WorkerSnapshot ended) {
+        ends.add(ended);
+        super.bury(ended.ended(Tombstone.Cause.TERMINATED, ended.endedAt()));
+    }
+
+    /** The workers that have ended last, the oldest first, of which a part of the name matches. */
+    public List<WorkerSnapshot> ends(String search) {
+        WorkerQuery query = new WorkerQuery(search, WorkerOrder.NAME, false, null);
+        return ends.items().stream()
+                .filter(ended -> query.matches(ended.name()))
+                .toList();
+    }
+
+    public Survey survey(long now) {
+        return workers.survey(new Activity(activity.rows()), now);
+    }
+
     @Override
     protected void addMerged(Roster side) {
         WorkerRoster other = (WorkerRoster) side;
+        activity.merge(other.activity);
         isMerged = true;
         other.exchanges.forEach((process, token) -> exchanges.merge(process, token, Math::max));
         other.receipts.forEach((receipt, position) -> receipts.merge(receipt, position, Math::max));
@@ -324,8 +368,8 @@ public final class WorkerRoster extends Roster {
             if (given.trace() != null) {
                 traces.put(name, given.trace());
             }
-            WorkerEntry first =
-                    new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now).changedIn(lineage.term());
+            WorkerEntry first = new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now)
+                    .changedIn(lineage.term(), null);
             return new WorkerSnapshot(name, first, at, 0, given.next().at(), 0, null);
         });
     }
@@ -410,7 +454,10 @@ public final class WorkerRoster extends Roster {
     public Count count() {
         long failing = 0;
         long paused = 0;
-        long bytes = rememberedBytes() + (long) ENTRY_BYTES * traces.size();
+        long bytes = rememberedBytes()
+                + ends.bytes()
+                + (long) ENTRY_BYTES * traces.size()
+                + (long) History.LINE_BYTES * Math.max(0, workers.lines() - workers.size());
         for (int slot = 0; slot < workers.size(); slot++) {
             WorkerEntry entry = workers.entry(slot);
             failing += entry.isFailing() ? 1 : 0;
@@ -527,8 +574,16 @@ public final class WorkerRoster extends Roster {
     }
 
     private void change(int slot, WorkerEntry entry, long nextTurnAt, boolean isToBeSaved) {
+        change(slot, entry, null, nextTurnAt, isToBeSaved);
+    }
+
+    /** {@code ended} is the attempt that has caused the change, if any has. */
+    private void change(int slot, WorkerEntry entry, @Nullable History ended, long nextTurnAt, boolean isToBeSaved) {
         workers.nextTurnAt[slot] = nextTurnAt;
-        workers.set(slot, entry.version() == workers.entry(slot).version() ? entry : entry.changedIn(lineage.term()));
+        History history = ended == null ? entry.history() : ended.after(entry.history(), workers.room());
+        workers.set(
+                slot,
+                entry.version() == workers.entry(slot).version() ? entry : entry.changedIn(lineage.term(), history));
         workers.unlisted.set(slot, !isToBeSaved);
         if (isToBeSaved && changes != null) {
             changes.add(workers.name[slot], null, workers.size());
@@ -601,14 +656,20 @@ public final class WorkerRoster extends Roster {
                     || (entry.isSuspect() && (++suspects > 1 || !request.takesSuspect()));
             if (!isBlocked && due.size() < request.limit()) {
                 long token = exchange.firstToken() + due.size();
+                activity.waited(workers.dueSince(slot), now, false);
                 workers.set(
                         slot,
                         entry.running(new Attempt(
-                                token, exchange.process(), workers.nextTurnAt[slot], now, traces.get(name))));
+                                token,
+                                exchange.process(),
+                                exchange.host(),
+                                workers.nextTurnAt[slot],
+                                now,
+                                traces.get(name))));
                 due.add(workers.saved(slot));
                 continue;
             }
-            waitingSince = Math.min(waitingSince, entry.dueSince(deadlines.earliest()));
+            waitingSince = Math.min(waitingSince, workers.dueSince(slot));
             if (!isBlocked) {
                 break;
             }
@@ -655,7 +716,8 @@ public final class WorkerRoster extends Roster {
     }
 
     private void lose(int slot, WorkerEntry entry, Attempt attempt, long now) {
-        change(slot, entry.lost(attempt, now, nextVersion(entry, now)), attempt.dueAt(), entry.isSuspect());
+        History line = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.host(), null, null);
+        change(slot, entry.lost(attempt, now, nextVersion(entry, now)), line, attempt.dueAt(), entry.isSuspect());
     }
 
     private static boolean isOver(Attempt attempt, Exchange exchange, Set<Long> running) {
@@ -673,6 +735,7 @@ public final class WorkerRoster extends Roster {
         if (entry == null || attempt == null || attempt.token() != result.token()) {
             return;
         }
+        activity.ended(result.isFailure(), now);
         if (result.outcome() == Outcome.OUT_OF_MEMORY) {
             lose(slot, entry, attempt, now);
             return;
@@ -680,19 +743,21 @@ public final class WorkerRoster extends Roster {
         if (!result.isFailure()) {
             traces.remove(result.name());
         }
+        long version = nextVersion(entry, now);
+        byte[] state = Objects.requireNonNullElse(result.state(), entry.state());
+        WorkerEntry ended = result.isFailure()
+                ? entry.failed(result, attempt, now, version)
+                : entry.committed(state, result.next(), attempt, result.tookMillis(), version);
+        workers.turns[slot] += result.isFailure() ? 0 : 1;
         if (result.outcome() == Outcome.FINISHED) {
-            end(slot, Tombstone.Cause.TERMINATED, Math.max(now, workers.enlistedAt[slot]));
+            change(slot, ended, result.line(attempt), NEVER, false);
+            end(slot, Tombstone.Cause.FALLEN, Math.max(now, workers.enlistedAt[slot]));
             return;
         }
-        byte[] state = result.state();
-        long version = nextVersion(entry, now);
-        WorkerEntry ended = state == null
-                ? entry.failed(result.failure(), attempt, result.tookMillis(), now, version)
-                : entry.committed(state, result.next(), attempt, result.tookMillis(), version);
-        workers.turns[slot] += state == null ? 0 : 1;
         long due = result.next().at();
         long next = workers.nextTurnAt[slot] == attempt.dueAt() ? due : Math.min(now, due);
-        change(slot, ended, next, isToBeSaved || entry.paused() || period(slot, attempt.dueAt()) != period(slot, next));
+        boolean isListed = isToBeSaved || entry.paused() || period(slot, attempt.dueAt()) != period(slot, next);
+        change(slot, ended, result.line(attempt), next, isListed);
     }
 
     /** Counts the periods of {@link #MERGED_TURNS_MILLIS}. Each worker has its own, which spreads the writes evenly. */

@@ -8,14 +8,20 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workers to terminate: a list of names, or all workers whose name matches a search. With {@code enlistedUntil}, a
+ * The workers to change: a list of names, or all workers whose name matches a search. With {@code enlistedUntil}, a
  * selection excludes workers that enlist later, so a late or repeated termination cannot hit a namesake.
  *
  * @param names the selected names; empty if the workers are selected by a search
  * @param search part of the name, case-insensitive, empty for all workers; null if the workers are selected by name
  * @param enlistedUntil the latest enlistment that is included, in epoch milliseconds
+ * @param filter narrows a search; null for none
  */
-public record WorkerSelection(List<String> names, @Nullable String search, long enlistedUntil) {
+public record WorkerSelection(
+        List<String> names, @Nullable String search, long enlistedUntil, WorkerQuery.@Nullable Filter filter) {
+    public WorkerSelection(List<String> names, @Nullable String search, long enlistedUntil) {
+        this(names, search, enlistedUntil, null);
+    }
+
     /**
      * The selected workers of a roster.
      *
@@ -41,11 +47,11 @@ public record WorkerSelection(List<String> names, @Nullable String search, long 
     }
 
     public WorkerSelection enlistedUntil(long epochMillis) {
-        return new WorkerSelection(names, search, epochMillis);
+        return new WorkerSelection(names, search, epochMillis, filter);
     }
 
     public WorkerSelection withNames(List<String> others) {
-        return new WorkerSelection(others, search, enlistedUntil);
+        return new WorkerSelection(others, search, enlistedUntil, filter);
     }
 
     public boolean includes(WorkerSnapshot worker) {
@@ -66,7 +72,8 @@ public record WorkerSelection(List<String> names, @Nullable String search, long 
         IntStream slots = search == null
                 ? names.stream().mapToInt(workers::find).filter(slot -> slot != NameIndex.ABSENT)
                 : IntStream.range(0, workers.size()).filter(slot -> selected.test(workers.name[slot]));
-        return slots.filter(slot -> workers.enlistedAt[slot] <= enlistedUntil)
+        return slots.filter(slot ->
+                        workers.enlistedAt[slot] <= enlistedUntil && (filter == null || workers.matches(slot, filter)))
                 .boxed()
                 .sorted(Comparator.reverseOrder())
                 .toList();

@@ -458,7 +458,8 @@ class WorkerTable extends Database implements StoreTable {
                         row.getLong("failed_turn_at"),
                         row.getLong("failing_since"),
                         row.getLong("failed_at"),
-                        message);
+                        message,
+                        0);
         long endedAt = row.getLong("ended_at");
         return new WorkerSnapshot(
                 row.getString("name"),
@@ -475,7 +476,8 @@ class WorkerTable extends Database implements StoreTable {
                         row.getLong("schedule"),
                         time(row, "planned_at", Roster.NEVER),
                         row.getInt("edit"),
-                        row.getLong("term")),
+                        row.getLong("term"),
+                        null),
                 row.getLong("enlisted_at"),
                 row.getInt("turn"),
                 time(row, "next_turn_at", Roster.NEVER),

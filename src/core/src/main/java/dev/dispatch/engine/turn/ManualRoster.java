@@ -73,6 +73,7 @@ public final class ManualRoster<S> implements RosterAccess {
         Exchange.Answer answer = roster.exchange(new Exchange(
                 new Placement(PROCESS, "", clock.now()),
                 PROCESS,
+                "",
                 request,
                 nextToken,
                 Results.of(results),

@@ -187,9 +187,10 @@ final class RosterLink {
         isUnsettled |= running.values().removeIf(RunningTurn::cancel);
     }
 
-    Exchange begin(Placement here, UUID process, Exchange.Request request, long firstToken, long term) {
+    Exchange begin(Placement here, UUID process, String host, Exchange.Request request, long firstToken, long term) {
         long[] tokens = running.keySet().stream().mapToLong(Long::longValue).toArray();
-        exchange = new Exchange(here, process, isOwn ? request : null, firstToken, Results.of(results), tokens, term);
+        exchange = new Exchange(
+                here, process, host, isOwn ? request : null, firstToken, Results.of(results), tokens, term);
         results.clear();
         deliverAt = Roster.NEVER;
         isUnsettled = false;

@@ -225,7 +225,7 @@ final class RunningTurn<S> implements Turn {
         CURRENT.remove();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
-        result = new Result(worker.name(), attempt.token(), state, next, failure, outcome, millis);
+        result = new Result(worker.name(), attempt.token(), state, next, failure, outcome, millis, null, 0);
     }
 
     private synchronized String message(Causes causes) {

@@ -58,7 +58,7 @@ class DeadlineIndexTests {
     @Test
     void sleepingWorkerKeepsEachNumber() {
         WorkerEntry entry =
-                new WorkerEntry(new byte[] {1}, 2, -3, Integer.MAX_VALUE, 0, false, 0, null, null, -4, 5, -6, 7);
+                new WorkerEntry(new byte[] {1}, 2, -3, Integer.MAX_VALUE, 0, false, 0, null, null, -4, 5, -6, 7, null);
 
         workers.add(new WorkerSnapshot("Ada", entry, 0, 0, 8, 0, null), 0);
 

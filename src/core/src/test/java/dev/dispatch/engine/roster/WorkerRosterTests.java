@@ -67,6 +67,7 @@ class WorkerRosterTests {
                 new Exchange(
                         here,
                         process,
+                        "web-1",
                         limit > 0
                                 ? new Exchange.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore)
                                 : null,
@@ -530,6 +531,6 @@ class WorkerRosterTests {
         now += 500;
         takeTurn("Ada", 1_000);
         assertThat(task("Ada").isFailing()).isFalse();
-        assertThat(task("Ada").failure()).isEqualTo(new WorkerEntry.Failure(0, 1_000, 1_000, 1_000, "Out of order"));
+        assertThat(task("Ada").failure()).isEqualTo(new WorkerEntry.Failure(0, 1_000, 1_000, 1_000, "Out of order", 0));
     }
 }

@@ -160,6 +160,7 @@ class WorkerStoreTests {
         return roster.exchange(new Exchange(
                         new Placement(home, "Gotham", Instant.EPOCH),
                         home,
+                        "web-1",
                         new Exchange.Request(Set.of(home), false, limit, false, false),
                         tokens.getAndAdd(limit + 1),
                         Results.of(results),

@@ -101,7 +101,8 @@ class WorkerTableTests {
                 0,
                 Roster.NEVER,
                 0,
-                0);
+                0,
+                null);
         long next = failure == null ? Roster.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
     }
@@ -130,7 +131,7 @@ class WorkerTableTests {
 
     @Test
     void workerIsLoadedAsItWasSaved() {
-        WorkerEntry.Failure failure = new WorkerEntry.Failure(2, NOW - 9, NOW - 8, NOW - 7, "Timeout \"äöü\" 🦸");
+        WorkerEntry.Failure failure = new WorkerEntry.Failure(2, NOW - 9, NOW - 8, NOW - 7, "Timeout \"äöü\" 🦸", 0);
         save(worker("Idle", 1, "{}", null, 0), worker("Failing", 1, "[1]", failure, 0));
 
         Roster loaded = load(SITES);
@@ -290,7 +291,8 @@ class WorkerTableTests {
                 Long.MIN_VALUE,
                 NOW + 9,
                 -3,
-                7_000_001);
+                7_000_001,
+                null);
         WorkerSnapshot rescheduled = new WorkerSnapshot("Ada", task, NOW, 3, NOW + 5, 0, null);
 
         save(rescheduled);
@@ -389,7 +391,7 @@ class WorkerTableTests {
 
     @Test
     void anyFailureMessageIsSaved() {
-        save(worker("Ada", 1, "1", new WorkerEntry.Failure(1, NOW, NOW, NOW, "no\0answer " + "🦸".charAt(0)), 0));
+        save(worker("Ada", 1, "1", new WorkerEntry.Failure(1, NOW, NOW, NOW, "no\0answer " + "🦸".charAt(0), 0), 0));
 
         WorkerEntry task =
                 (WorkerEntry) Objects.requireNonNull(load(SITES).find("Ada")).state();

@@ -236,7 +236,20 @@ class ScheduleReviewTests {
     /** As 35a3e0a has stored it. */
     private void restore(String name, String state, long lastDueAt, Instant next) {
         WorkerEntry task = new WorkerEntry(
-                state.getBytes(UTF_8), 1, lastDueAt, 0, 0, false, 0, null, null, Deadline.UNKNOWN, Roster.NEVER, 0, 0);
+                state.getBytes(UTF_8),
+                1,
+                lastDueAt,
+                0,
+                0,
+                false,
+                0,
+                null,
+                null,
+                Deadline.UNKNOWN,
+                Roster.NEVER,
+                0,
+                0,
+                null);
         ((Roster) field(field(workers, "rosters"), "roster"))
                 .restore(new WorkerSnapshot(name, task, 1, 0, next.toEpochMilli(), 0, null));
     }

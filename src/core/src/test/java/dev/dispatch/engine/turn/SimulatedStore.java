@@ -224,6 +224,7 @@ final class SimulatedStore implements AutoCloseable {
                 task.schedule(),
                 task.plannedAt(),
                 task.edit(),
-                task.term());
+                task.term(),
+                task.history());
     }
 }

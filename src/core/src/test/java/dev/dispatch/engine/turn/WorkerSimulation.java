@@ -465,6 +465,7 @@ public final class WorkerSimulation {
         return new Exchange(
                 exchange.here(),
                 exchange.process(),
+                "web-1",
                 exchange.request(),
                 exchange.firstToken(),
                 Results.of(results),

@@ -3,6 +3,9 @@ package dev.dispatch.engine.registry.protocol;
 import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
 import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.history.FailureGroup;
+import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Receipt;
@@ -49,6 +52,16 @@ public final class ProtocolTypes {
                 recordType("dispatch.entry", WorkerEntry.class),
                 recordType("dispatch.failure", WorkerEntry.Failure.class),
                 recordType("dispatch.attempt", WorkerEntry.Attempt.class),
+                new CompactType<>(
+                        "dispatch.history",
+                        History.of(0, 0, History.Outcome.COMPLETED, "", null, null),
+                        in -> Objects.requireNonNull(History.read(in.readString("lines"))),
+                        (out, history) -> out.writeString("lines", History.write(history))),
+                recordType("dispatch.filter", WorkerQuery.Filter.class),
+                recordType("dispatch.survey-roster", WorkerCommand.SurveyRoster.class),
+                recordType("dispatch.survey", Survey.class),
+                recordType("dispatch.failure-group", FailureGroup.class),
+                recordType("dispatch.find-ends", WorkerCommand.FindEnds.class),
                 recordType("dispatch.turn-results", Results.class),
                 recordType("dispatch.turn-exchange", Exchange.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),

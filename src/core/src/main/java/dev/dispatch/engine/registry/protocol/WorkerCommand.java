@@ -4,12 +4,15 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.List;
 import java.util.Map.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +107,22 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public WorkerRoster.Count run(Roster roster) {
             return ((WorkerRoster) roster).count();
+        }
+    }
+
+    record SurveyRoster(long now) implements RosterQuery<Survey> {
+        @Override
+        public Survey run(Roster roster) {
+            return ((WorkerRoster) roster).survey(now);
+        }
+    }
+
+    /** See {@link WorkerRoster#ends}. */
+    record FindEnds(String search) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            List<WorkerSnapshot> ends = ((WorkerRoster) roster).ends(search);
+            return new Roster.Slice(ends.size(), 0, ends);
         }
     }
 

@@ -1,0 +1,25 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.worker.Workers;
+import java.security.Principal;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.web.servlet.function.ServerRequest;
+
+/** Logs who has changed what. States stay out of the log. */
+final class Audit {
+    /** A name must not forge a line. */
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class.getPackageName() + ".audit");
+
+    private Audit() {}
+
+    /** {@code change} is such as "paused 3 workers of mails". */
+    static void log(ServerRequest request, String change) {
+        String user = request.principal().map(Principal::getName).orElse("A user without a login");
+        String line = "%s (%s) %s".formatted(user, request.servletRequest().getRemoteAddr(), change);
+        log.info("{}", UNPRINTABLE.matcher(line).replaceAll("?"));
+    }
+}

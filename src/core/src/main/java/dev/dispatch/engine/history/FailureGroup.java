@@ -1,0 +1,86 @@
+package dev.dispatch.engine.history;
+
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The failing workers that have one cause. The upper half of a cause tells the place: the types and frames of the exceptions. The lower half
+ * tells the pattern of the message, or is zero for all patterns of that place.
+ *
+ * @param worker the one that has failed last, with its {@code message}
+ * @param since when the first of them began to fail, in epoch milliseconds, as is {@code lastAt}
+ */
+public record FailureGroup(long cause, long workers, String worker, String message, long since, long lastAt) {
+    /** With more patterns, the messages of a place differ in data, and not in their cause. */
+    private static final int MAX_PATTERNS = 5;
+
+    private static final int MAX_GROUPS = 20;
+
+    /** Words with numbers, addresses or paths. A status of HTTP is no data. */
+    private static final Pattern DATA = Pattern.compile("(?!\\W*[45]\\d\\d\\W*$).*[\\d@/].*");
+
+    private static final Pattern PUNCTUATION = Pattern.compile("^\\p{Punct}+|\\p{Punct}+$");
+
+    private static final Comparator<FailureGroup> LARGEST_FIRST =
+            Comparator.comparingLong(FailureGroup::workers).reversed().thenComparingLong(FailureGroup::cause);
+
+    /** The cause of a worker's failure at a place, which is 0 if it is unknown. Never zero in its lower half. */
+    public static long cause(int place, String message, String worker) {
+        int pattern = 0;
+        for (String word : message.split(" ", -1)) {
+            boolean isData = DATA.matcher(word).matches()
+                    || (!worker.isEmpty()
+                            && word.contains(worker)
+                            && PUNCTUATION.matcher(word).replaceAll("").equals(worker));
+            pattern = isData ? pattern : 31 * pattern + word.hashCode();
+        }
+        return ((long) (place == 0 ? 1 : place) << Integer.SIZE) | Integer.toUnsignedLong(pattern == 0 ? 1 : pattern);
+    }
+
+    public static int place(long cause) {
+        return (int) (cause >> Integer.SIZE);
+    }
+
+    /** Whether the group with a cause includes a failure. */
+    public static boolean includes(long group, long failure) {
+        return group == failure || group == allPatterns(failure);
+    }
+
+    private static long allPatterns(long cause) {
+        return (long) place(cause) << Integer.SIZE;
+    }
+
+    /** Adds up groups of the same cause, and returns the largest ones first. */
+    public static List<FailureGroup> join(Stream<FailureGroup> groups) {
+        Map<Integer, Map<Long, FailureGroup>> places = new HashMap<>();
+        groups.forEach(group -> {
+            Map<Long, FailureGroup> patterns = places.computeIfAbsent(place(group.cause), place -> new HashMap<>());
+            patterns.merge(group.cause, group, FailureGroup::plus);
+            long all = allPatterns(group.cause);
+            if (patterns.size() > (patterns.containsKey(all) ? 1 : MAX_PATTERNS)) {
+                FailureGroup sum =
+                        patterns.values().stream().reduce(FailureGroup::plus).orElseThrow();
+                patterns.clear();
+                patterns.put(all, new FailureGroup(all, sum.workers, sum.worker, sum.message, sum.since, sum.lastAt));
+            }
+        });
+        return places.values().stream()
+                .flatMap(patterns -> patterns.values().stream())
+                .sorted(LARGEST_FIRST)
+                .toList();
+    }
+
+    static List<FailureGroup> largest(Stream<FailureGroup> groups) {
+        return join(groups).stream().limit(MAX_GROUPS).toList();
+    }
+
+    private FailureGroup plus(FailureGroup other) {
+        FailureGroup last = lastAt < other.lastAt ? other : this;
+        return new FailureGroup(
+                cause, workers + other.workers, last.worker, last.message, Math.min(since, other.since), last.lastAt);
+    }
+}

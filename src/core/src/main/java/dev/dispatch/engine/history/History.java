@@ -1,0 +1,152 @@
+package dev.dispatch.engine.history;
+
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last attempts of a worker, as a list that begins with the latest one. Immutable. Equal texts are shared between all workers.
+ *
+ * @param at when the attempt began, in epoch milliseconds
+ * @param count how many attempts in a row this line stands for; the other components are those of the last one
+ * @param host of the instance
+ * @param message the beginning of that of a failure; null for other outcomes
+ * @param trace the id of its trace; null if none is kept
+ */
+public record History(
+        long at,
+        int tookMillis,
+        Outcome outcome,
+        int count,
+        String host,
+        @Nullable String message,
+        @Nullable String trace,
+        @Nullable History earlier) {
+    /** The heap for a line without its texts. */
+    public static final int LINE_BYTES = 48;
+
+    private static final int MAX_LINES = 10;
+    private static final int MAX_MESSAGE = 200;
+    private static final int FIELDS = 7;
+
+    /** Turns that follow each other faster are counted, and not listed. */
+    private static final long FREQUENT_MILLIS = 50_000;
+
+    /** Of a failing worker, with {@link Room#LITTLE}. */
+    private static final int LINES_WITHOUT_ROOM = 3;
+
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}]");
+
+    /** How an attempt has ended. The names are part of the protocol and of stores. */
+    public enum Outcome {
+        COMPLETED,
+        FINISHED,
+        FAILED,
+        /** Its instance ended or ran out of memory. */
+        LOST
+    }
+
+    /** How much a roster can keep of each worker. */
+    public enum Room {
+        /** Each attempt that is not frequent. */
+        ALL,
+        /** Failures, and the counts of the turns between them. */
+        FAILURES,
+        /** The latest failures, until a turn succeeds. */
+        LITTLE
+    }
+
+    /** A line for one attempt. */
+    public static History of(
+            long at, int tookMillis, Outcome outcome, String host, @Nullable String message, @Nullable String trace) {
+        return new History(at, tookMillis, outcome, 1, host, message == null ? null : shorten(message), trace, null);
+    }
+
+    private static String shorten(String message) {
+        String start = message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE - 1) + "…" : message;
+        return CONTROL.matcher(start).replaceAll(" ").intern();
+    }
+
+    /** Puts this line before a history. */
+    public History after(@Nullable History before, Room room) {
+        boolean isSuccess = outcome == Outcome.COMPLETED || outcome == Outcome.FINISHED;
+        boolean isCounted = before != null
+                && outcome == Outcome.COMPLETED
+                && before.outcome == Outcome.COMPLETED
+                && (room != Room.ALL || at - before.at < FREQUENT_MILLIS);
+        History rest = before != null && isCounted ? before.earlier : before;
+        int lines = room != Room.LITTLE ? MAX_LINES : outcome == Outcome.COMPLETED ? 1 : LINES_WITHOUT_ROOM;
+        return new History(
+                at,
+                tookMillis,
+                outcome,
+                before != null && isCounted ? Math.max(before.count, before.count + 1) : 1,
+                host,
+                message,
+                isSuccess && room != Room.ALL ? null : trace,
+                rest == null ? null : rest.first(lines - 1));
+    }
+
+    private @Nullable History first(int lines) {
+        if (lines == 0) {
+            return null;
+        }
+        return earlier == null || length(this) <= lines ? this : before(earlier.first(lines - 1));
+    }
+
+    private History before(@Nullable History rest) {
+        return new History(at, tookMillis, outcome, count, host, message, trace, rest);
+    }
+
+    public static int length(@Nullable History history) {
+        return history == null ? 0 : 1 + length(history.earlier);
+    }
+
+    /** The lines of a history, the latest first. */
+    public static Stream<History> lines(@Nullable History history) {
+        return Stream.iterate(history, Objects::nonNull, History::earlier);
+    }
+
+    /** The text that stores and other instances get: the components of each line, separated by tabs. */
+    public static @Nullable String write(@Nullable History history) {
+        if (history == null) {
+            return null;
+        }
+        String line = history.at + "\t" + history.tookMillis + "\t" + history.outcome + "\t" + history.count + "\t"
+                + history.host + "\t" + Objects.toString(history.trace, "") + "\t"
+                + Objects.toString(history.message, "");
+        return history.earlier == null ? line : line + "\n" + write(history.earlier);
+    }
+
+    /** Reads what {@link #write} has returned. A text that somebody has damaged gives null: it must not keep a worker from running. */
+    public static @Nullable History read(@Nullable String text) {
+        if (text == null || text.isEmpty()) {
+            return null;
+        }
+        try {
+            String[] lines = text.split("\n", -1);
+            History history = null;
+            for (int line = Math.min(lines.length, MAX_LINES) - 1; line >= 0; line--) {
+                history = readLine(lines[line].split("\t", FIELDS), history);
+            }
+            return history;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            System.getLogger(History.class.getName())
+                    .log(System.Logger.Level.DEBUG, "Dropping a history that cannot be read", e);
+            return null;
+        }
+    }
+
+    private static History readLine(String[] fields, @Nullable History earlier) {
+        return new History(
+                Long.parseLong(fields[0]),
+                Integer.parseInt(fields[1]),
+                Outcome.valueOf(fields[2]),
+                Integer.parseInt(fields[3]),
+                fields[4].intern(),
+                fields[6].isEmpty() ? null : fields[6].intern(),
+                fields[5].isEmpty() ? null : fields[5],
+                earlier);
+    }
+}

@@ -1,0 +1,27 @@
+package dev.dispatch.engine.history;
+
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * What a roster tells the console.
+ *
+ * @param activity see {@link Activity#rows}; with the turns that still wait
+ */
+@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+public record Survey(int workers, int paused, int running, int overdue, List<FailureGroup> causes, int[] activity) {
+    public long failing() {
+        return causes.stream().mapToLong(FailureGroup::workers).sum();
+    }
+
+    /** The last hour of several rosters together, the oldest minute first. */
+    public static List<Activity.Minute> minutes(Collection<Survey> rosters, long now) {
+        return Activity.sum(
+                rosters.stream().map(roster -> new Activity(roster.activity)).toList(), now);
+    }
+
+    /** The largest groups of several rosters together. */
+    public static List<FailureGroup> causes(Collection<Survey> rosters) {
+        return FailureGroup.largest(rosters.stream().flatMap(roster -> roster.causes.stream()));
+    }
+}
