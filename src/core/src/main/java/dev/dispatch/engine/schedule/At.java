@@ -3,6 +3,8 @@ package dev.dispatch.engine.schedule;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
 
 /** One turn at a time. */
 public final class At extends Timing {
@@ -18,6 +20,13 @@ public final class At extends Timing {
 
     public static Timing of(Instant time) {
         return time.isAfter(LATEST) ? new Never() : new At((time.isBefore(EARLIEST) ? EARLIEST : time).toEpochMilli());
+    }
+
+    @Override
+    public String describe() {
+        LocalDateTime utc = LocalDateTime.ofInstant(Instant.ofEpochMilli(time), ZoneOffset.UTC);
+        return "Once, at %s %s UTC"
+                .formatted(utc.toLocalDate(), utc.toLocalTime().withNano(0));
     }
 
     @Override

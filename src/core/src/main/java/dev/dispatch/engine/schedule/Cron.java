@@ -31,6 +31,7 @@ public final class Cron extends Timing {
     /** A schedule is asked for after each turn. */
     private static final ConcurrentLruCache<Key, Cron> PARSED = new ConcurrentLruCache<>(4_096, Cron::new);
 
+    private final Key key;
     private final CronExpression times;
     private final ZoneRules zone;
 
@@ -39,6 +40,7 @@ public final class Cron extends Timing {
                 5,
                 UUID.nameUUIDFromBytes((key.expression() + " " + key.zone().getId()).getBytes(UTF_8))
                         .getLeastSignificantBits());
+        this.key = key;
         this.times = CronExpression.parse(key.expression());
         this.zone = key.zone().getRules();
         if (times.next(ANY_TIME) == null) {
@@ -51,6 +53,13 @@ public final class Cron extends Timing {
 
     public static Timing of(String expression, ZoneId zone) {
         return PARSED.get(new Key(expression, zone));
+    }
+
+    @Override
+    public String describe() {
+        String exact = key.expression() + " in " + (key.zone().equals(ZoneOffset.UTC) ? "UTC" : key.zone());
+        String words = CronWords.of(key.expression());
+        return words == null ? exact : words + " (" + exact + ")";
     }
 
     @Override

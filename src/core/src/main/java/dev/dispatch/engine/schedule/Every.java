@@ -3,6 +3,8 @@ package dev.dispatch.engine.schedule;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** A turn at once, and then one in each interval. */
 public final class Every extends Timing {
@@ -22,6 +24,30 @@ public final class Every extends Timing {
             throw new IllegalArgumentException("The interval must be at least 1 ms, not " + interval);
         }
         return new Every(interval.compareTo(FOREVER) < 0 ? interval.toMillis() : ENDLESS);
+    }
+
+    @Override
+    public String describe() {
+        Duration all = Duration.ofMillis(interval);
+        return interval == ENDLESS
+                ? "Once"
+                : inWords(List.of(
+                        amount(all.toDays(), "day"),
+                        amount(all.toHoursPart(), "hour"),
+                        amount(all.toMinutesPart(), "minute"),
+                        amount(all.toSecondsPart(), "second"),
+                        amount(all.toMillisPart(), "millisecond")));
+    }
+
+    /** Leaves out amounts of 0, and says "Every hour" for a single amount of 1. */
+    static String inWords(List<String> amounts) {
+        String words =
+                amounts.stream().filter(amount -> !amount.startsWith("0")).collect(Collectors.joining(" "));
+        return "Every " + words.replaceFirst("^1 (\\w+)$", "$1");
+    }
+
+    static String amount(long count, String unit) {
+        return count + " " + unit + (count == 1 ? "" : "s");
     }
 
     @Override

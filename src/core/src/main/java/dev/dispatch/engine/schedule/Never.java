@@ -9,6 +9,11 @@ public final class Never extends Timing {
     }
 
     @Override
+    public String describe() {
+        return "Only on request";
+    }
+
+    @Override
     long first(long now, double place) {
         return Roster.NEVER;
     }

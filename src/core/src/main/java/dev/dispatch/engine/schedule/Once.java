@@ -11,6 +11,11 @@ public final class Once extends Timing {
     }
 
     @Override
+    public String describe() {
+        return "Once";
+    }
+
+    @Override
     long first(long now, double place) {
         return now;
     }

@@ -24,6 +24,9 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         this.fingerprint = value << TYPE_BITS | type;
     }
 
+    /** The schedule in words, such as "Every 5 minutes". */
+    public abstract String describe();
+
     /** The first turn of a new worker. */
     abstract long first(long now, double place);
 
