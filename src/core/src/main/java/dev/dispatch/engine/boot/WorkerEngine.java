@@ -9,6 +9,7 @@ import dev.dispatch.engine.cluster.Drain;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.pool.ApplicationPool;
@@ -120,6 +121,7 @@ final class WorkerEngine
                 MemberConfigCustomizer.class,
                 () -> config -> config.getMemberAttributeConfig()
                         .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
+                        .setAttribute(MemberConfig.HOST, HostName.local())
                         .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
         // Before the member, which needs the rows of the others
         context.registerBean(Candidacy.class, () -> openStore(isTest ? Set.of() : kinds.keySet()));

@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
+import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -40,6 +41,7 @@ public class Instances {
     private final HazelcastInstance hazelcast;
     private final Cluster cluster;
     private final LocalInstance self;
+    private final String host;
     private final int minimum;
     private final InstantSource clock;
     private final Announcements announcements;
@@ -72,6 +74,7 @@ public class Instances {
         this.hazelcast = hazelcast;
         this.cluster = hazelcast.getCluster();
         this.self = self;
+        this.host = HostName.of(cluster.getLocalMember());
         this.minimum = properties.cluster().minimumCenters();
         this.clock = clusterClock;
         this.announcements = announcements;
@@ -204,6 +207,20 @@ public class Instances {
     /** The city of an instance that is in the cluster, or was within the last minute. */
     public Optional<String> cityOf(UUID id) {
         return status(id).map(Instance::city);
+    }
+
+    /** The host name of this instance, with its port unless that is the default. */
+    public String host() {
+        return host;
+    }
+
+    /** The {@linkplain #host host} of the instance with this city; the city if no member has it. */
+    public String hostOf(String city) {
+        return cluster.getMembers().stream()
+                .filter(member -> cityOf(member.getUuid()).filter(city::equals).isPresent())
+                .findFirst()
+                .map(HostName::of)
+                .orElse(city);
     }
 
     public LocalInstance self() {

@@ -1,18 +1,15 @@
 package dev.dispatch.engine.quorum;
 
+import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The machine or container of this process. */
 final class Host {
-    private static final Logger log = LoggerFactory.getLogger(Host.class);
 
     private Host() {}
 
@@ -22,7 +19,7 @@ final class Host {
                 UUID.randomUUID(),
                 cluster,
                 kinds,
-                name(),
+                HostName.local(),
                 pidNamespace(),
                 ProcessHandle.current().pid());
     }
@@ -34,19 +31,6 @@ final class Host {
 
     static boolean isRunning(long pid) {
         return ProcessHandle.of(pid).isPresent();
-    }
-
-    /** Linux tells the name without a lookup, which can take seconds. */
-    private static String name() {
-        Path linux = Path.of("/proc/sys/kernel/hostname");
-        try {
-            return Files.isReadable(linux)
-                    ? Files.readAllLines(linux).get(0)
-                    : InetAddress.getLocalHost().getHostName();
-        } catch (IOException e) {
-            log.debug("The name of this host is unknown", e);
-            return "unknown-" + UUID.randomUUID();
-        }
     }
 
     private static String pidNamespace() {

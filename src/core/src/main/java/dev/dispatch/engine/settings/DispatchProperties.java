@@ -98,12 +98,14 @@ public record DispatchProperties(
             @DefaultValue("dispatch") String name,
             @DefaultValue("tcp") Discovery discovery,
             @DefaultValue({"127.0.0.1"}) List<String> members,
-            @DefaultValue("5701") int port,
+            @DefaultValue("" + Cluster.DEFAULT_PORT) int port,
             @DefaultValue("1") int backups,
             @DefaultValue("1") int minimumCenters,
             @DefaultValue("5s") Duration failureDetection,
             @Nullable Boolean tls,
             @Nullable String sslBundle) {
+
+        public static final int DEFAULT_PORT = 5701;
 
         /** Hazelcast counts in seconds. */
         public Cluster {

@@ -163,6 +163,10 @@ final class SimulatedInstance {
                 Map.of(
                         "self",
                         none -> self,
+                        "host",
+                        none -> "",
+                        "hostOf",
+                        city -> city[0],
                         "process",
                         none -> process,
                         "processes",

@@ -38,6 +38,9 @@ public final class MemberConfig {
     /** The attribute that lists the kinds of workers of an application. Like {@link #PROCESS}, it can differ between members. */
     public static final String KINDS = "kinds";
 
+    /** The attribute with the host name of an application. Centers have none. */
+    public static final String HOST = "host";
+
     /** The attribute with the version of the protocol. */
     public static final String PROTOCOL_VERSION = "The protocol of this version";
 
