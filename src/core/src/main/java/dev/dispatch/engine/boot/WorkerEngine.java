@@ -313,9 +313,12 @@ final class WorkerEngine
         boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED;
         Map<String, OutboxRelay.Kind> relayed = new HashMap<>();
         kinds.forEach((kind, runner) -> relayed.put(kind, runner.relayed()));
+        Map<String, Duration> keepEnded = new HashMap<>();
+        kinds.forEach(
+                (kind, runner) -> keepEnded.put(kind, runner.kind().settings().keepEnded()));
         store.ifPresent(opened -> {
             WakeStore.listen(member, opened.relay(relayed));
-            opened.start(rosters, isAwaited);
+            opened.start(rosters, keepEnded, isAwaited);
         });
         Cluster cluster = member.getCluster();
         // Only this instance can hold the workers of a kind that the others lack

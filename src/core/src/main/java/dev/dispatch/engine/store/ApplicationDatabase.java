@@ -57,6 +57,9 @@ public final class ApplicationDatabase {
     /** What the store uses. A failure to connect is a {@link StoreException}. */
     final DataSource connections;
 
+    /** The same, without a connection that stays open. */
+    final DataSource source;
+
     final Duration networkTimeout;
 
     private volatile @Nullable Dialect dialect;
@@ -76,7 +79,7 @@ public final class ApplicationDatabase {
                 ? HikariConnector.of(pool)
                 : Optional.empty();
         Optional<HikariConnector> own = hikari.filter(HikariConnector::allowsAnotherConnection);
-        DataSource source = new DelegatingDataSource(pool) {
+        this.source = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() {
                 try {

@@ -2,6 +2,7 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.Terms;
+import dev.dispatch.engine.store.StoreTable.Row;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -65,6 +65,11 @@ public abstract class Dialect {
         return " LIMIT " + rows;
     }
 
+    /** The same, after the first {@code skipped} rows. */
+    String limit(int rows, int skipped) {
+        return limit(rows) + " OFFSET " + skipped;
+    }
+
     /** A condition for the rows after {@code :kind, :roster, :name}, with a plan that walks the primary key. */
     String afterKey() {
         return "(kind, roster, name) > (:kind, :roster, :name)";

@@ -34,6 +34,11 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
+    String limit(int rows, int skipped) {
+        return " OFFSET " + skipped + " ROWS" + limit(rows);
+    }
+
+    @Override
     String afterKey() {
         return "kind = :kind AND roster >= :roster AND (roster > :roster OR name > :name)";
     }

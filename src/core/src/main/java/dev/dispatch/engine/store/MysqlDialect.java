@@ -109,10 +109,12 @@ class MysqlDialect extends Dialect {
 
     /** Each assignment sees those before it, and there is no condition for all. */
     private static String assignments(Upsert table) {
+        // An expired row first becomes that of the earliest worker, so the condition stays true when ended_at changes
+        String expire = "enlisted_at = IF(old.ended_at < %s, -1, old.enlisted_at), ".formatted(table.expiredBefore());
         return table.changed().stream()
                 .sorted(Comparator.comparingInt(ASSIGNED_LAST::indexOf))
                 .map(column -> "%1$s = IF(%2$s, excluded.%1$s, old.%1$s)".formatted(column, table.replaces()))
-                .collect(Collectors.joining(", "))
+                .collect(Collectors.joining(", ", expire, ""))
                 .replace("old.", table.table() + ".");
     }
 

@@ -11,11 +11,14 @@ import java.util.function.ToIntFunction;
 
 /** The table that a {@link StoreLoop} loads and saves. Only that loop calls it. Every method can throw a {@link StoreException}. */
 public interface StoreTable {
-    /** The row of an ended worker is kept and loaded for this long. No late command, save or merge needs an older one. */
+    /** The row of an ended worker counts, and is loaded, for this long. No late command, save or merge needs an older one. */
     long ENDS_MILLIS = 3_600_000;
 
     /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
     long POSITIONS_PER_MILLI = 1_000;
+
+    /** A worker with its place in a table. */
+    record Row(RosterId roster, WorkerSnapshot worker) {}
 
     Database database();
 

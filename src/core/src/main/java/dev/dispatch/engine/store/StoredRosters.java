@@ -11,6 +11,7 @@ import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.Terms;
+import dev.dispatch.engine.store.StoreTable.Row;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -156,9 +157,10 @@ final class StoredRosters {
             boolean isMissing = table.find(witness.roster(), saved.name())
                     .map(row -> database.replaces(row, saved) && !database.replaces(saved, row))
                     .orElse(true);
-            // The row of a worker that ended long ago may be deleted
-            isLost = isMissing && (saved.lives() || clock.millis() - saved.endedAt() <= StoreTable.ENDS_MILLIS);
-            latest = isMissing ? null : latest;
+            // The row of a worker that ended long ago proves nothing: it may be deleted at any time
+            boolean isExpired = !saved.lives() && clock.millis() - saved.endedAt() > StoreTable.ENDS_MILLIS;
+            isLost = isMissing && !isExpired;
+            latest = isMissing || isExpired ? null : latest;
         } else if (!loaded.isEmpty() && (latest == null || !loaded.contains(latest.roster()))) {
             latest = findSaved(loaded);
         }

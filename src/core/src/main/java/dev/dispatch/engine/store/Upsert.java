@@ -9,8 +9,17 @@ import java.util.stream.Collectors;
  * @param columns separated by a comma and a space
  * @param keys how many of the first columns are the primary key
  * @param condition when a state replaces the row {@code old} of the same worker; a later worker of that name always does
+ * @param expiredBefore any worker replaces a row that ended before this time; 0 if no row expires
  */
-public record Upsert(String table, String columns, int keys, String condition) {
+public record Upsert(String table, String columns, int keys, String condition, long expiredBefore) {
+
+    public Upsert(String table, String columns, int keys, String condition) {
+        this(table, columns, keys, condition, 0);
+    }
+
+    Upsert expiringBefore(long time) {
+        return new Upsert(table, columns, keys, condition, time);
+    }
     /** Begins a query for all columns. */
     public String select() {
         return "SELECT " + columns + " FROM " + table + " ";
@@ -35,7 +44,8 @@ public record Upsert(String table, String columns, int keys, String condition) {
 
     /** When the row {@code excluded} replaces the row {@code old}. */
     String replaces() {
-        return "excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at AND " + condition;
+        return "excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at AND " + condition
+                + (expiredBefore == 0 ? "" : " OR old.ended_at < " + expiredBefore);
     }
 
     /** The statement of PostgreSQL and SQLite, for the rows that {@code source} makes of a parameter for each column. */

@@ -3,19 +3,33 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ErrorHandler;
 
@@ -24,16 +38,28 @@ import org.springframework.util.ErrorHandler;
  * acts often, a roster lists only one turn in {@link WorkerRoster#MERGED_TURNS_MILLIS}; a cold start takes lost turns again, under the same ids.
  */
 public final class WorkerStore {
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
+
     private final WorkerTable table;
     private final StoreStatus status;
     private final StoreLoop loop;
     private @Nullable Outbox outbox;
     private @Nullable InstanceTable instances;
 
+    /** For lookups of ended workers. It keeps no connection between them. */
+    private WorkerTable reader;
+
+    /** One thread at most: lookups need one connection together, and know no transaction or tenant of their caller. */
+    private final ExecutorService lookups;
+
     WorkerStore(WorkerTable table, StoreStatus status, ErrorHandler failures) {
         this.table = table;
         this.status = status;
         this.loop = new StoreLoop(table, status, failures, InstantSource.system(), System::nanoTime);
+        this.reader = table;
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("worker-store-lookup-");
+        threads.setDaemon(true);
+        this.lookups = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threads);
     }
 
     /**
@@ -53,10 +79,13 @@ public final class WorkerStore {
         String cluster = properties.cluster().name();
         WorkerTable table;
         WorkerTable beside; // with a connection of its own, so that no save delays a heartbeat
+        WorkerTable reader;
         if (application != null) {
             DataSource bean = ApplicationDatabase.dataSource(application, properties.store());
             ApplicationDatabase.awaitMigrations(application);
-            table = new WorkerTable(new ApplicationDatabase(bean), cluster);
+            ApplicationDatabase database = new ApplicationDatabase(bean);
+            table = new WorkerTable(database, cluster);
+            reader = new WorkerTable(database, database.source, cluster);
             beside = new WorkerTable(new ApplicationDatabase(bean, InstanceTable.TIMEOUT), cluster);
         } else {
             StoreLocation location = StoreLocation.of(properties).orElseThrow();
@@ -64,6 +93,8 @@ public final class WorkerStore {
             boolean isFile = location.file() != null; // which the connections of one instance must replace together
             Dialect dialect = isFile ? Dialect.SQLITE : Dialect.POSTGRESQL;
             table = new WorkerTable(connections, dialect, location.toString(), cluster);
+            DataSource source = isFile ? connections : Objects.requireNonNull(connections.getTargetDataSource());
+            reader = new WorkerTable(source, dialect, table.place, cluster);
             beside = isFile
                     ? new WorkerTable(connections, dialect, table.place, cluster)
                     : new WorkerTable(
@@ -80,6 +111,7 @@ public final class WorkerStore {
         WorkerStore store = new WorkerStore(table, new StoreStatus(failures.meters()), failures.of("store"));
         store.outbox = table.application == null ? null : new Outbox(table, table.application);
         store.instances = new InstanceTable(beside);
+        store.reader = reader;
         return Optional.of(store.opened());
     }
 
@@ -116,12 +148,64 @@ public final class WorkerStore {
     /**
      * Begins to load and save the workers of these kinds.
      *
+     * @param keepEnded how long the ended workers of each kind can be found
      * @param isAwaited whether callers wait for the store
      */
-    public void start(Map<String, Rosters> kinds, boolean isAwaited) {
-        table.expect(kinds.keySet());
+    public void start(Map<String, Rosters> kinds, Map<String, Duration> keepEnded, boolean isAwaited) {
+        table.expect(keepEnded);
         loop.serve(kinds, isAwaited);
         loop.start();
+    }
+
+    /**
+     * The latest worker of a name, if it has ended at or after {@code since}. Any thread may call it.
+     *
+     * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
+     */
+    public Optional<WorkerSnapshot> findEnded(String kind, int roster, String name, long since) {
+        return isImpossible(name)
+                ? Optional.empty()
+                : lookUp(() -> reader.find(new RosterId(kind, roster), name))
+                        .filter(worker -> !worker.lives() && worker.endedAt() >= since);
+    }
+
+    /**
+     * A page of the workers that have ended at or after {@code since}, latest first. Only the first 10,000 matches are counted and listed. Any
+     * thread may call it.
+     *
+     * @param search part of the name, case-insensitive; empty for all
+     * @param page from 0
+     * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
+     */
+    public Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
+        return isImpossible(search)
+                ? new Roster.Slice(0, 0, List.of())
+                : lookUp(() -> new EndedWorkers(reader).list(kind, search, since, page, size));
+    }
+
+    /** Whether no name contains this text, which a database may refuse. */
+    private static boolean isImpossible(String text) {
+        return text.codePointCount(0, text.length()) > WorkerName.MAX_LENGTH || text.contains("\0");
+    }
+
+    private <T> T lookUp(Callable<T> query) {
+        Future<T> answer = lookups.submit(query);
+        try {
+            return answer.get(LOOKUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StoreException failure) {
+                throw new WorkersUnavailableException(String.valueOf(failure.getMessage()), failure);
+            }
+            throw new IllegalStateException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new WorkersUnavailableException(
+                    "%s did not answer within %s s".formatted(place(), LOOKUP_TIMEOUT.toSeconds()), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new WorkersUnavailableException("Interrupted while waiting for the store", e);
+        } finally {
+            answer.cancel(false); // an interrupt would close the file of H2
+        }
     }
 
     /** Notes that turns wait for the store. Returns what ends the pause between two saves; any thread may call that. */

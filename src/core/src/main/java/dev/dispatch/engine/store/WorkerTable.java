@@ -39,15 +39,11 @@ class WorkerTable extends Database implements StoreTable {
     private static final String NAME = "dispatch_workers";
     private static final List<String> TABLES =
             List.of(NAME, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
-    private static final long CLEANUP_MILLIS = 600_000;
 
     // The size of a batch, as far as the largest state allows
     private static final int BATCH_BYTES = 32 << 20;
     private static final int MIN_BATCH = 500;
     private static final int MAX_BATCH = 5_000;
-
-    /** A larger deletion would keep other instances from writing to SQLite for too long. */
-    private static final int MAX_DELETED = 50_000;
 
     private static final int SAMPLE_SIZE = 20;
 
@@ -56,7 +52,7 @@ class WorkerTable extends Database implements StoreTable {
             failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, term, exact_state""";
 
     /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
-    private static final Upsert UPSERT = new Upsert(
+    static final Upsert UPSERT = new Upsert(
             NAME,
             COLUMNS,
             3,
@@ -76,6 +72,8 @@ class WorkerTable extends Database implements StoreTable {
 
     private final String cluster;
 
+    private final EndedWorkers ended = new EndedWorkers(this);
+
     /** The kinds of this application, until the table has been checked for others. */
     private @Nullable Set<String> expected;
 
@@ -86,7 +84,9 @@ class WorkerTable extends Database implements StoreTable {
 
     private boolean initializesSchema = true;
     private boolean wasOpened;
-    private long cleanedAt;
+
+    /** A row that ended before this time is only there to be found. It changes once a minute, and so does the statement of a save. */
+    private long expiredBefore;
 
     /** In bytes, of all that were loaded or saved. */
     private int largestState;
@@ -102,7 +102,11 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     WorkerTable(ApplicationDatabase database, String cluster) {
-        super(database.connections, database::dialect, ApplicationDatabase.PLACE, database.networkTimeout);
+        this(database, database.connections, cluster);
+    }
+
+    WorkerTable(ApplicationDatabase database, DataSource connections, String cluster) {
+        super(connections, database::dialect, ApplicationDatabase.PLACE, database.networkTimeout);
         this.cluster = cluster;
         this.application = database.bean;
     }
@@ -226,9 +230,10 @@ class WorkerTable extends Database implements StoreTable {
         }
     }
 
-    /** Has {@link #maintain} warn once of the workers of other kinds. */
-    void expect(Set<String> kinds) {
-        expected = kinds;
+    /** Has {@link #maintain} keep the ended workers of each kind for its time, and warn once of the workers of other kinds. */
+    void expect(Map<String, Duration> keepEnded) {
+        expected = keepEnded.keySet();
+        ended.keep(keepEnded, EndedWorkers.MAX_KEPT);
     }
 
     @Override
@@ -243,9 +248,8 @@ class WorkerTable extends Database implements StoreTable {
                             kind));
             expected = null;
         }
-        if (!loaded.isEmpty() && Math.abs(now - cleanedAt) > CLEANUP_MILLIS && !deleteEnded(loaded, now)) {
-            cleanedAt = now;
-        }
+        expiredBefore = now - now % 60_000 - ENDS_MILLIS;
+        ended.deleteOld(loaded, now);
         return Set.of();
     }
 
@@ -287,6 +291,9 @@ class WorkerTable extends Database implements StoreTable {
 
     @Override
     protected boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+        if (!old.lives() && old.endedAt() < expiredBefore) {
+            return true;
+        }
         return next.enlistedAt() == old.enlistedAt()
                 ? old.lives() && (!next.lives() || AGE.compare(next, old) >= 0)
                 : next.enlistedAt() > old.enlistedAt();
@@ -310,7 +317,7 @@ class WorkerTable extends Database implements StoreTable {
         Map<Row, String> rejected = save(
                 workers,
                 batchSize(),
-                UPSERT,
+                UPSERT.expiringBefore(expiredBefore),
                 row -> values(row.roster(), row.worker()),
                 (jdbc, rows) -> Outbox.delete(jdbc, rows.stream().flatMap(applied)));
         // Left are the rows that found no worker, and those of rejected workers, which must not be applied again
@@ -367,8 +374,8 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     /**
-     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
-     * page of other rosters after each of these.
+     * Builds rosters of the workers that live, and of those that ended within the last hour. The database passes each row once at most,
+     * and sends less than a page of other rosters after each of these.
      */
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
@@ -381,10 +388,10 @@ class WorkerTable extends Database implements StoreTable {
         while (!rest.isEmpty()) {
             int size = batchSize();
             String kind = rest.firstKey().kind();
-            List<Row> page = page(rest.firstKey(), after, size);
+            List<Row> page = page(rest.firstKey(), after, size, now - ENDS_MILLIS);
             for (Row row : page) {
                 Roster roster = rest.get(row.roster());
-                if (roster != null && (row.worker().lives() || row.worker().endedAt() >= now - ENDS_MILLIS)) {
+                if (roster != null) {
                     roster.restore(row.worker());
                 }
             }
@@ -402,8 +409,8 @@ class WorkerTable extends Database implements StoreTable {
         }
     }
 
-    /** Reads the rows after a name. */
-    private List<Row> page(RosterId first, String after, int size) {
+    /** Reads the rows after a name, except those that ended before {@code since}. */
+    private List<Row> page(RosterId first, String after, int size, long since) {
         List<Row> unqueryable = new ArrayList<>();
         RowMapper<Row> reader = (result, index) -> {
             Row row = new Row(new RosterId(result.getString("kind"), result.getInt("roster")), read(result));
@@ -414,11 +421,13 @@ class WorkerTable extends Database implements StoreTable {
             }
             return row;
         };
-        String select = UPSERT.select() + "WHERE " + dialect().afterKey() + " ORDER BY kind, roster, name"
+        // No statistics and no index apply to COALESCE. With them, a database may sort all remaining rows for each page
+        String select = UPSERT.select() + "WHERE " + dialect().afterKey()
+                + " AND COALESCE(ended_at, :since) >= :since ORDER BY kind, roster, name"
                 + dialect().limit(size);
         List<Row> page = query(jdbc -> JdbcClient.create(jdbc)
                 .sql(select)
-                .params(Map.of("kind", first.kind(), "roster", first.key(), "name", after))
+                .params(Map.of("kind", first.kind(), "roster", first.key(), "name", after, "since", since))
                 .query(reader)
                 .list());
         if (!unqueryable.isEmpty()) {
@@ -449,7 +458,7 @@ class WorkerTable extends Database implements StoreTable {
                 updates));
     }
 
-    private static WorkerSnapshot read(ResultSet row) throws SQLException {
+    static WorkerSnapshot read(ResultSet row) throws SQLException {
         String message = row.getString("failure");
         WorkerEntry.Failure failure = message == null
                 ? null
@@ -507,22 +516,5 @@ class WorkerTable extends Database implements StoreTable {
                 "ended_at = " + endedAt,
                 living,
                 endedAt);
-    }
-
-    /**
-     * Deletes rows of workers that ended more than an hour ago, and returns whether more may be left.
-     *
-     * @param rosters have the same keys in each kind
-     */
-    boolean deleteEnded(Set<RosterId> rosters, long now) {
-        String delete =
-                dialect().delete(UPSERT, "kind IN (:kinds) AND roster IN (:keys) AND ended_at < :time", MAX_DELETED);
-        int deleted = cleanUp(jdbc -> JdbcClient.create(jdbc)
-                .sql(delete)
-                .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
-                .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
-                .param("time", now - ENDS_MILLIS)
-                .update());
-        return deleted == MAX_DELETED;
     }
 }

@@ -28,6 +28,7 @@ import org.springframework.util.unit.DataSize;
  * @param maxState the largest state
  * @param virtualThreads whether turns run on virtual threads, for kinds that only wait; needs Java 21
  * @param awaitStore whether a turn begins only when the store has the state before it
+ * @param keepEnded how long a finished or terminated worker can be found
  */
 public record WorkerSettings(
         @DefaultValue("256") int limit,
@@ -44,7 +45,10 @@ public record WorkerSettings(
 
         @DefaultValue("64KB") DataSize maxState,
         @DefaultValue("false") boolean virtualThreads,
-        @DefaultValue("false") boolean awaitStore) {
+        @DefaultValue("false") boolean awaitStore,
+
+        @DefaultValue("7d") @DurationUnit(ChronoUnit.SECONDS)
+        Duration keepEnded) {
     /** As good as never, and far from an overflow when it is added to a time, even in nanoseconds. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
@@ -59,6 +63,7 @@ public record WorkerSettings(
         timeout = capped(timeout);
         retryAfter = capped(retryAfter);
         maxRetryAfter = capped(maxRetryAfter);
+        keepEnded = capped(keepEnded);
     }
 
     private static Duration capped(Duration duration) {
@@ -82,6 +87,9 @@ public record WorkerSettings(
         }
         if (bound.maxState.toBytes() < 1) {
             refuse.accept("max-state", "must be positive");
+        }
+        if (bound.keepEnded.isNegative()) {
+            refuse.accept("keep-ended", "must not be negative");
         }
         Map.of("timeout", bound.timeout, "retry-after", bound.retryAfter, "max-retry-after", bound.maxRetryAfter)
                 .forEach((name, value) -> {

@@ -25,7 +25,8 @@ CREATE TABLE IF NOT EXISTS dispatch_workers (
     edit INTEGER DEFAULT 0 NOT NULL, -- part of the id of a turn
     term BIGINT DEFAULT 0 NOT NULL, -- of the cluster at the last change
     exact_state VARCHAR_CASESENSITIVE, -- the original, if state has substitutes for characters or numbers
-    PRIMARY KEY (kind, roster, name)
+    PRIMARY KEY (kind, roster, name),
+    UNIQUE (kind, ended_at, name, roster) -- for its index, as in dispatch_outbox
 );
 
 -- Which instances of a cluster decide who acts. Epoch and voters change only together, by compare-and-set

@@ -25,7 +25,8 @@ CREATE TABLE IF NOT EXISTS dispatch_workers (
     edit INTEGER DEFAULT 0 NOT NULL, -- part of the id of a turn
     term BIGINT DEFAULT 0 NOT NULL, -- of the cluster at the last change
     exact_state LONGTEXT, -- the original, if state has substitutes for characters or numbers
-    PRIMARY KEY (kind, roster, name)
+    PRIMARY KEY (kind, roster, name),
+    INDEX dispatch_workers_ended (kind, ended_at, name)
 ) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;
 
 -- Which instances of a cluster decide who acts. Epoch and voters change only together, by compare-and-set

@@ -11,6 +11,8 @@ ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS term BIGINT NOT NULL DEFAU
 -- The original, if state lacks characters or numbers that PostgreSQL's jsonb refuses
 ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS exact_state TEXT;
 
+CREATE INDEX IF NOT EXISTS dispatch_workers_ended ON dispatch_workers (kind, ended_at, name) WHERE ended_at IS NOT NULL;
+
 -- Which instances of a cluster decide who acts. Epoch and voters change only together, by compare-and-set
 CREATE TABLE IF NOT EXISTS dispatch_cluster (
     name TEXT NOT NULL PRIMARY KEY,

@@ -11,6 +11,8 @@ ALTER TABLE dispatch_workers ADD COLUMN term INTEGER NOT NULL DEFAULT 0;
 -- The original, if state lacks characters or numbers that PostgreSQL's jsonb refuses
 ALTER TABLE dispatch_workers ADD COLUMN exact_state TEXT;
 
+CREATE INDEX IF NOT EXISTS dispatch_workers_ended ON dispatch_workers (kind, ended_at, name) WHERE ended_at IS NOT NULL;
+
 -- Which instances of a cluster decide who acts. Epoch and voters change only together, by compare-and-set
 CREATE TABLE IF NOT EXISTS dispatch_cluster (
     name TEXT NOT NULL PRIMARY KEY,

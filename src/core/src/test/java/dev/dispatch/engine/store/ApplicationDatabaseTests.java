@@ -10,6 +10,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.StoreTable.Row;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -155,7 +156,7 @@ class ApplicationDatabaseTests {
         careful.leaveSchemaAlone();
         careful.open();
         save(careful, "Ada");
-        careful.deleteEnded(Set.of(SITES), 0);
+        careful.maintain(Set.of(SITES), 0);
         save(opened(pool), "Bob");
 
         assertThat(names(url)).containsExactly("Ada", "Bob");

@@ -217,7 +217,7 @@ class WorkerStoreTests {
         cluster.clear();
         connections.set(0);
 
-        store.start(kinds(), false);
+        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
         store.awaitLoaded();
 
         assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.size() == 2);
@@ -367,7 +367,7 @@ class WorkerStoreTests {
     @Test
     void stopSavesAllChangesOfAnotherInstance() {
         enlist(OF_ANOTHER_INSTANCE, "w", 5_400);
-        store.start(kinds(), false);
+        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
 
         store.stop();
 
@@ -460,7 +460,7 @@ class WorkerStoreTests {
     @Test
     void storeThatHangsBeforeAnyRosterIsLoadedIsNotSafe() {
         isConnected = new CompletableFuture<>();
-        store.start(kinds(), false);
+        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
         CompletableFuture<Void> loaded = inBackground(store::awaitLoaded);
         await().until(() -> connections.get() > 0);
 
@@ -483,7 +483,7 @@ class WorkerStoreTests {
         assertThat(store.sample("b")).isEmpty();
         assertThat(connections).hasValue(1);
         enlist(FIRST, "w", 3);
-        store.start(kinds(), false);
+        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
         store.awaitLoaded();
 
         assertThat(cluster).containsOnlyKeys(FIRST);

@@ -270,7 +270,7 @@ class WorkerTableTests {
         table.endMissing(SITES, Map.of("Bob", NOW), NOW + 1);
         assertThat(state("Ada")).isEqualTo("none");
         assertThat(state("Bob")).isEqualTo("1");
-        table.deleteEnded(Set.of(SITES), NOW + 4_000_000);
+        table.maintain(Set.of(SITES), NOW + 4_000_000);
         assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))
                 .containsExactly("Bob");
     }
@@ -351,7 +351,7 @@ class WorkerTableTests {
         table.save(Map.of(SITES, old, new RosterId("sites", 6), old, new RosterId("mails", 5), old));
         save(worker("Recent", 1, "1", null, NOW - 1));
 
-        assertThat(table.deleteEnded(Set.of(SITES), NOW)).isFalse();
+        table.maintain(Set.of(SITES), NOW);
 
         assertThat(new JdbcTemplate(pool)
                         .queryForList("SELECT concat(kind, roster, name) FROM dispatch_workers", String.class))
@@ -370,7 +370,7 @@ class WorkerTableTests {
             other.setAutoCommit(false);
             enlist.execute(
                     "UPDATE dispatch_workers SET ended_at = NULL WHERE kind = 'sites' AND roster = 5 AND name = 'Ada'");
-            table.deleteEnded(Set.of(SITES), NOW);
+            table.maintain(Set.of(SITES), NOW);
             other.commit();
         }
         assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))

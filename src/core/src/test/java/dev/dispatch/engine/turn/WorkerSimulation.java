@@ -129,7 +129,8 @@ public final class WorkerSimulation {
                 Duration.ofSeconds(8),
                 DataSize.ofKilobytes(1),
                 false,
-                random.nextInt(4) == 0);
+                random.nextInt(4) == 0,
+                Duration.ofDays(7));
     }
 
     /** Runs a schedule, and returns the violation; null if there is none. */
