@@ -47,7 +47,14 @@ class JarIT {
         assertThat(properties.findValuesAsString("name"))
                 .containsExactlyInAnyOrderElementsOf(Stream.concat(
                                 SettingNames.of(DispatchProperties.class).stream(),
-                                Stream.of("enabled", "web.enabled", "web.path", "web.role", "web.local", "workers"))
+                                Stream.of(
+                                        "enabled",
+                                        "web.enabled",
+                                        "web.path",
+                                        "web.role",
+                                        "web.local",
+                                        "web.trace-url",
+                                        "workers"))
                         .map(name -> "dispatch." + name)
                         .toList());
         // An IDE completes the settings of a kind from this type

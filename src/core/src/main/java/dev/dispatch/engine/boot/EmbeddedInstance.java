@@ -4,6 +4,9 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.config.EvictionPolicy;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MaxSizePolicy;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
@@ -30,6 +33,9 @@ import org.springframework.context.annotation.ComponentScan;
 @ComponentScan("dev.dispatch.engine.cluster")
 class EmbeddedInstance {
 
+    /** Some 500 in all, of 30 kB at most. */
+    private static final int STACK_TRACES_PER_PARTITION = 10;
+
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     @Bean
@@ -38,6 +44,13 @@ class EmbeddedInstance {
             config.addMapConfig(Rosters.mapConfig(
                     KindRunner.MAPS + "*", properties.cluster().backups(), RosterMergePolicy.class));
 
+            MapConfig stackTraces = new MapConfig(KindRunner.STACK_TRACES);
+            stackTraces
+                    .getEvictionConfig()
+                    .setEvictionPolicy(EvictionPolicy.LRU)
+                    .setMaxSizePolicy(MaxSizePolicy.PER_PARTITION)
+                    .setSize(STACK_TRACES_PER_PARTITION);
+            config.addMapConfig(stackTraces);
             CompactType.register(config, ProtocolTypes.ofWorkers());
         };
     }

@@ -5,6 +5,7 @@ import dev.dispatch.engine.console.ConsoleRoutes;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -33,6 +34,7 @@ class WorkersWebConfiguration {
     private static final String PATH = "dispatch.web.path";
     private static final String ROLE = "dispatch.web.role";
     private static final String LOCAL = "dispatch.web.local";
+    private static final String TRACE_URL = "dispatch.web.trace-url";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -43,8 +45,8 @@ class WorkersWebConfiguration {
 
     @Bean
     RouterFunction<?> dispatchWorkersRoutes(Environment settings, WorkerEngine engine, ApplicationRoutes own) {
-        ConsoleRoutes console =
-                new ConsoleRoutes(path(settings), access(settings), engine.kinds(), engine::instances, engine::alone);
+        ConsoleRoutes console = new ConsoleRoutes(
+                path(settings), access(settings), traceUrl(settings), engine.kinds(), engine::instances, engine::alone);
         return RouterFunctions.nest(own.negate(), console.routes());
     }
 
@@ -69,6 +71,17 @@ class WorkersWebConfiguration {
                     LOCAL);
         }
         return new ConsoleAccess(role, local, forwardsHeaders);
+    }
+
+    private static @Nullable String traceUrl(Environment settings) {
+        String url = WorkersAutoConfiguration.bind(settings, TRACE_URL, String.class)
+                .orElse("")
+                .strip();
+        if (!url.isEmpty() && !(url.matches("https?://\\S+") && url.contains(ConsoleRoutes.TRACE_ID))) {
+            throw new InvalidSettingsException(
+                    TRACE_URL, url, "must be a URL such as https://jaeger.example.com/trace/{traceId}");
+        }
+        return url.isEmpty() ? null : url;
     }
 
     private static String path(Environment settings) {

@@ -16,6 +16,7 @@ import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapperImpl;
@@ -37,17 +38,24 @@ import org.springframework.web.util.HtmlUtils;
  * {@link ConsoleAccess}. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
  *
  * @param root the path of the console, without a slash at its end
+ * @param traceUrl the address of a trace, with {@link #TRACE_ID}; null if none is configured
  */
 public record ConsoleRoutes(
         String root,
         ConsoleAccess access,
+        @Nullable String traceUrl,
         Map<String, KindRunner<?>> kinds,
         Supplier<Instances> instances,
         Supplier<AloneCheck> alone) {
+    public static final String TRACE_ID = "{traceId}";
+
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     public RouterFunction<ServerResponse> routes() {
-        WorkersController workers = new WorkersController(kinds);
+        Kinds all = new Kinds(kinds);
+        KindsController surveys = new KindsController(all);
+        WorkersController workers = new WorkersController(all, instances, traceUrl);
+        ActionsController actions = new ActionsController(all);
         InstancesController members = new InstancesController(instances, alone);
         String api = root + "/api/workers";
         String centers = root + "/api/centers";
@@ -57,15 +65,17 @@ public record ConsoleRoutes(
                 .GET(root + "/files/{folder:workers|static}/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
                 .GET(centers, members::list)
                 .POST(centers + "/{id}/{action:drain|resume}", members::steer)
-                .GET(api, workers::kinds)
+                .GET(root + "/api/kinds/{kind}", surveys::find)
+                .GET(api, surveys::list)
                 .GET(kind, workers::list)
-                .DELETE(kind, workers::terminateAll)
+                .DELETE(kind, actions::terminateAll)
                 .GET(kind + "/{name}", workers::find)
-                .DELETE(kind + "/{name}", workers::terminate)
+                .DELETE(kind + "/{name}", actions::terminate)
                 // ?name= is for names that cannot be path segments, such as .. or a/b
                 .GET(kind + "/", workers::find)
-                .DELETE(kind + "/", workers::terminate)
-                .POST(kind + "/{action:run|pause|resume|terminate}", workers::steer)
+                .DELETE(kind + "/", actions::terminate)
+                .POST(kind + "/{action:run|pause|resume|terminate}", actions::steer)
+                .POST(kind + "/edit", actions::edit)
                 .route(path(root + "/api/**"), Http::noRoute)
                 .filter(this::guard)
                 .build();

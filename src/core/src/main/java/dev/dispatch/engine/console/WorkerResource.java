@@ -3,9 +3,10 @@ package dev.dispatch.engine.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -13,34 +14,51 @@ import org.jspecify.annotations.Nullable;
 record WorkerResource(
         String name,
         @JsonRawValue String state,
-        String center,
+        @Nullable String center,
         Instant enlistedAt,
         @Nullable Instant nextTurnAt,
         @Nullable Instant runningSince,
         boolean paused,
         int failures,
         @Nullable Outcome lastOutcome,
-        @Nullable Failure lastFailure) {
+        @Nullable Failure lastFailure,
+        @Nullable String host,
+        int turns,
+        @Nullable End ended) {
     record Outcome(boolean succeeded, long durationMillis) {}
 
-    record Failure(Instant at, String message) {}
+    record Failure(Instant at, String message, String cause) {}
 
-    static WorkerResource of(LocatedWorker located) {
-        WorkerEntry entry = WorkerEntry.of(located.worker());
-        WorkerEntry.Attempt attempt = entry.attempt();
+    /** {@code how} is null in a row of an earlier version. */
+    record End(Instant at, @Nullable String how) {}
+
+    static WorkerResource ofEnded(WorkerSnapshot worker) {
+        return of(worker, null, null);
+    }
+
+    static WorkerResource of(WorkerSnapshot worker, @Nullable String center, @Nullable String host) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry.Attempt attempt = worker.lives() ? entry.attempt() : null;
         WorkerEntry.Failure failure = entry.failure();
-        long next = located.worker().nextTurnAt();
+        long next = worker.lives() ? worker.nextTurnAt() : Roster.NEVER;
+        String how =
+                worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? "finished" : "terminated";
         boolean hasOutcome = entry.isFailing() || entry.lastDueAt() != WorkerEntry.NO_TURN;
         return new WorkerResource(
-                located.worker().name(),
+                worker.name(),
                 new String(entry.state(), UTF_8),
-                located.center(),
-                Instant.ofEpochMilli(located.worker().enlistedAt()),
+                center,
+                Instant.ofEpochMilli(worker.enlistedAt()),
                 next == Roster.NEVER ? null : Instant.ofEpochMilli(next),
                 attempt == null ? null : Instant.ofEpochMilli(attempt.since()),
                 entry.paused(),
                 entry.failedAttempts(),
                 hasOutcome ? new Outcome(!entry.isFailing(), entry.tookMillis()) : null,
-                failure == null ? null : new Failure(Instant.ofEpochMilli(failure.at()), failure.message()));
+                failure == null
+                        ? null
+                        : new Failure(Instant.ofEpochMilli(failure.at()), failure.message(), Kinds.id(failure.cause())),
+                host,
+                worker.turns(),
+                worker.lives() ? null : new End(Instant.ofEpochMilli(worker.endedAt()), how));
     }
 }

@@ -2,6 +2,7 @@ package dev.dispatch.engine.observation;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ public record Causes(List<Throwable> chain) {
     private static final int MAX_MESSAGE = 1_000;
     private static final int MAX_CAUSE = 200;
     private static final int SHOWN_CAUSES = 4;
+    private static final int MAX_FRAMES = 60;
     private static final Pattern LINE_BREAK = Pattern.compile("\\s*\\R\\s*");
 
     /** PostgreSQL refuses U+0000, and a cut can leave half of a surrogate pair. */
@@ -77,9 +79,42 @@ public record Causes(List<Throwable> chain) {
                 .replaceAll(" ");
     }
 
+    /**
+     * The types and frames, without the messages, which differ between workers. Leaves out the frames that call a turn, and the middle of a
+     * long chain.
+     */
+    String stackTrace() {
+        StringBuilder text = new StringBuilder();
+        Set<StackTraceElement> shown = new HashSet<>();
+        for (int depth = 0; depth < chain.size(); depth++) {
+            if (depth >= SHOWN_CAUSES && depth < chain.size() - 1) {
+                continue;
+            }
+            text.append(depth == 0 ? "" : "Caused by: ")
+                    .append(chain.get(depth).getClass().getName())
+                    .append('\n');
+            List<StackTraceElement> frames = List.of(chain.get(depth).getStackTrace());
+            int end = frames.size();
+            while (end > 1 && (depth == 0 ? isBelowTurn(frames, end - 1) : shown.contains(frames.get(end - 1)))) {
+                end--;
+            }
+            frames.stream()
+                    .limit(Math.min(end, MAX_FRAMES))
+                    .forEach(frame -> text.append("\tat ").append(frame).append('\n'));
+            text.append(end > MAX_FRAMES ? "\t... %d more\n".formatted(end - MAX_FRAMES) : "");
+            shown.addAll(frames);
+        }
+        return text.toString();
+    }
+
+    private static boolean isBelowTurn(List<StackTraceElement> frames, int index) {
+        return frames.subList(0, index + 1).stream()
+                .anyMatch(frame -> frame.getClassName().endsWith(".engine.turn.RunningTurn"));
+    }
+
     /** Equal for failures of the same types from the same places, whatever their messages. */
-    long fingerprint() {
-        long hash = 0;
+    public int fingerprint() {
+        int hash = 0;
         for (Throwable each : chain) {
             hash = 31 * hash + each.getClass().getName().hashCode();
             for (StackTraceElement frame : each.getStackTrace()) {

@@ -22,7 +22,7 @@ public final class FailureLog {
     private final LongSupplier nanos;
 
     /** The fingerprints of the causes whose stack trace is in the log, the oldest first. */
-    private final Set<Long> known = new LinkedHashSet<>();
+    private final Set<Integer> known = new LinkedHashSet<>();
 
     private long minuteSince;
     private long lines;
@@ -60,7 +60,7 @@ public final class FailureLog {
         return ++lines;
     }
 
-    private synchronized boolean admitsStackTrace(long fingerprint) {
+    private synchronized boolean admitsStackTrace(int fingerprint) {
         renewLimits();
         if (stackTraces == LINES || !known.add(fingerprint)) {
             return false;

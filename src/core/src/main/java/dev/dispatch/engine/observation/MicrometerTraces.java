@@ -3,6 +3,7 @@ package dev.dispatch.engine.observation;
 import io.micrometer.tracing.CurrentTraceContext;
 import io.micrometer.tracing.TraceContext;
 import io.micrometer.tracing.Tracer;
+import java.util.HexFormat;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +31,16 @@ public final class MicrometerTraces implements Traces {
         }
         return "00-" + context.traceId() + "-" + context.spanId()
                 + (Boolean.TRUE.equals(context.sampled()) ? "-01" : "-00");
+    }
+
+    @Override
+    public @Nullable String sampledId() {
+        TraceContext context = tracer.get().currentTraceContext().context();
+        return context != null
+                        && Boolean.TRUE.equals(context.sampled())
+                        && context.traceId().chars().allMatch(HexFormat::isHexDigit)
+                ? context.traceId()
+                : null;
     }
 
     @Override

@@ -11,6 +11,11 @@ public interface Traces {
         return null;
     }
 
+    /** The id of this thread's trace; null unless it is sampled. */
+    default @Nullable String sampledId() {
+        return null;
+    }
+
     /** Runs an action inside of a trace context that {@link #current} has returned, perhaps at another instance. */
     default void continueIn(String trace, Runnable action) {
         action.run();

@@ -32,7 +32,7 @@ public final class UnknownSettings {
     /** {@code kindSettings} is the record with the settings of each kind. */
     public static void warnInApplication(Environment environment, List<String> kinds, Class<?> kindSettings) {
         UnknownSettings settings = new UnknownSettings(kinds);
-        settings.add(DISPATCH, List.of("enabled", "web.enabled", "web.path", "web.role", "web.local"));
+        settings.add(DISPATCH, List.of("enabled", "web.enabled", "web.path", "web.role", "web.local", "web.trace-url"));
         kinds.forEach(kind -> settings.add(SettingNames.ofKind(kind), SettingNames.of(kindSettings)));
         settings.warn(environment);
     }

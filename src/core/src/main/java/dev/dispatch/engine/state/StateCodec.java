@@ -74,6 +74,25 @@ public final class StateCodec<S> {
         return new Decoded<>(state, json, findings);
     }
 
+    /**
+     * Reads JSON that a person has written in place of another. Throws an {@link IllegalArgumentException} if it does not fit the type, or if
+     * a part of it would be lost.
+     */
+    public Decoded<S> readEdited(byte[] json, byte[] before) {
+        Edit edit = new Edit(json);
+        Decoded<S> edited;
+        try {
+            edited = read(json);
+        } catch (IllegalStateException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        String loss = edit.loss(edited.findings, before, write(edited.state));
+        if (loss != null) {
+            throw new IllegalArgumentException(cannotKeep(loss));
+        }
+        return edited;
+    }
+
     /** Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON. */
     public @Nullable String misspelling(byte[] json) {
         Findings findings = new Findings();

@@ -1,8 +1,10 @@
 package dev.dispatch.engine.turn;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.HeapBudget;
@@ -17,6 +19,7 @@ import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.OutboxRelay;
@@ -47,12 +50,21 @@ public final class KindRunner<S> {
     /** The map of the last slot of each kind with a rate; see {@link RateLimit}. */
     public static final String RATES = "rates";
 
+    /** The map of the stack traces of all kinds; see {@link StackTraces}. */
+    public static final String STACK_TRACES = "stack-traces";
+
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
     private static final int IDLE_SECONDS = 30;
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
 
     private record Started(
-            RosterClient client, WorkerPager pager, TurnLoop<?> loop, KindMetrics metrics, OutboxRelay.Kind relayed) {}
+            RosterClient client,
+            WorkerPager pager,
+            TurnLoop<?> loop,
+            KindMetrics metrics,
+            OutboxRelay.Kind relayed,
+            IMap<String, String> stackTraces,
+            Optional<WorkerStore> store) {}
 
     private final WorkerKind<S> kind;
     private final InstantSource clock;
@@ -87,8 +99,35 @@ public final class KindRunner<S> {
         return rosters;
     }
 
-    public WorkerPage page(PageRequest request) {
-        WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null);
+    /** Empty without a store. Only after {@link #start}. */
+    public Optional<WorkerStore> store() {
+        return Objects.requireNonNull(started).store();
+    }
+
+    /** See {@link KindWorkers#edit}. */
+    public WorkerRoster.Update edit(WorkerSnapshot worker, byte[] json) {
+        return workers.edit(worker, json);
+    }
+
+    /** Null if the stack trace of this cause is no longer kept, or its instance does not answer within a second. */
+    public @Nullable String stackTrace(long cause) {
+        return Objects.requireNonNull(started)
+                .stackTraces()
+                .getAsync(stackTraceKey(FailureGroup.place(cause)))
+                .toCompletableFuture()
+                .thenApply(Optional::ofNullable)
+                .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
+                .join()
+                .orElse(null);
+    }
+
+    private String stackTraceKey(int fingerprint) {
+        return kind.name() + "/" + fingerprint;
+    }
+
+    /** {@code filter} is null for all workers. */
+    public WorkerPage page(PageRequest request, WorkerQuery.@Nullable Filter filter) {
+        WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null, filter);
         return Objects.requireNonNull(started).pager().page(query, request.page(), request.size());
     }
 
@@ -139,12 +178,18 @@ public final class KindRunner<S> {
         TurnLoop<S> loop =
                 new TurnLoop<>(kind, client, cluster, saveNow, clock, threads, gates, rate, metrics, handler);
         cluster.subscribe(loop::noticeChange);
+        IMap<String, String> stackTraces = member.getMap(STACK_TRACES);
+        kind.observer().stackTraces.sendTo((fingerprint, text) -> {
+            var unused = stackTraces.setAsync(stackTraceKey(fingerprint), text);
+        });
         started = new Started(
                 client,
                 new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS),
                 loop,
                 metrics,
-                new RelayedKind<>(workers, client, cluster::isSuspended));
+                new RelayedKind<>(workers, client, cluster::isSuspended),
+                stackTraces,
+                store);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.use(new OutboxWriter(outbox, client.rosters())));
         rosters.open(client, heap, cluster::isSuspended);

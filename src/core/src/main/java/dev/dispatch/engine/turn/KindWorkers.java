@@ -263,6 +263,12 @@ public class KindWorkers<S> implements Workers<S> {
         });
     }
 
+    /** Replaces the state of a worker as it was read, by JSON that a person has written. Tries only once. */
+    WorkerRoster.Update edit(WorkerSnapshot worker, byte[] json) {
+        Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
+        return replace(worker, replacedDeadline(worker), edited.state(), kind.write(edited.state(), edited));
+    }
+
     private Deadline replacedDeadline(WorkerSnapshot worker) {
         try {
             return deadline(worker, () -> kind.read(worker).state());

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.observation.Causes;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Result.Outcome;
@@ -44,6 +45,7 @@ final class RunningTurn<S> implements Turn {
     private long heldMillis;
     private boolean wasAttempted;
     private @Nullable String id;
+    private @Nullable String traceId;
 
     /** When the attempt began, in epoch milliseconds; 0 before. */
     private volatile long beganAt;
@@ -133,14 +135,15 @@ final class RunningTurn<S> implements Turn {
 
     /** Calls the worker and sets the result. Returns why the attempt failed; null if it did not. */
     @Nullable
-    Causes attempt() {
+    Causes attempt(@Nullable String ownTraceId) {
         wasAttempted = true;
+        traceId = ownTraceId;
         Decoded<S> before = null;
         try {
             before = kind.codec().read(entry.state());
             S after = kind.worker().get().turn(before.state(), this);
             if (finishes) {
-                end(Outcome.FINISHED, null, dueAt(Roster.NEVER), "");
+                end(Outcome.FINISHED, after == null ? null : lastState(after, before), dueAt(Roster.NEVER), null);
             } else if (after == null) {
                 throw new IllegalStateException("The turn returned null instead of the new state");
             } else {
@@ -148,14 +151,24 @@ final class RunningTurn<S> implements Turn {
                 long now = clock.millis();
                 Timing timing = kind.timing(after);
                 Deadline next = delay != null ? timing.afterDelay(delay, now) : timing.afterTurn(deadline(), now);
-                end(Outcome.COMPLETED, state, next, "");
+                end(Outcome.COMPLETED, state, next, null);
             }
             return null;
         } catch (Throwable failure) {
             long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline(), clock.millis());
             Causes causes = Causes.of(failure);
-            end(causes.isOutOfMemory() ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), message(causes));
+            end(causes.isOutOfMemory() ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), causes);
             return causes;
+        }
+    }
+
+    /** Only the console shows it, so a state that cannot be kept is no reason to repeat the turn. */
+    private byte @Nullable [] lastState(S after, Decoded<S> before) {
+        try {
+            return kind.write(after, before);
+        } catch (IllegalArgumentException e) {
+            log.debug("{} ({}) finishes with the state before its last turn", name(), kind.name(), e);
+            return null;
         }
     }
 
@@ -219,17 +232,15 @@ final class RunningTurn<S> implements Turn {
         }
     }
 
-    private synchronized void end(Outcome outcome, byte @Nullable [] state, Deadline next, String failure) {
+    private synchronized void end(Outcome outcome, byte @Nullable [] state, Deadline next, @Nullable Causes causes) {
         thread = null;
         var unused = Thread.interrupted(); // meant for this turn, not for the next one in this thread
         CURRENT.remove();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
-        result = new Result(worker.name(), attempt.token(), state, next, failure, outcome, millis, null, 0);
-    }
-
-    private synchronized String message(Causes causes) {
-        return interruption != null ? interruption : causes.message();
+        String failure = causes == null ? "" : Objects.requireNonNullElseGet(interruption, causes::message);
+        long cause = causes == null ? 0 : FailureGroup.cause(causes.fingerprint(), failure, name());
+        result = new Result(worker.name(), attempt.token(), state, next, failure, outcome, millis, traceId, cause);
     }
 
     /** Interrupts the attempt once, now or when it begins. */

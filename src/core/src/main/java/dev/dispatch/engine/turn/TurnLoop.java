@@ -427,7 +427,7 @@ final class TurnLoop<S> {
         Exchange exchange = roster.begin(
                 new Placement(instances.self().id(), instances.self().city(), Instant.ofEpochMilli(now)),
                 instances.process(),
-                instances.self().city(),
+                instances.host(),
                 new Exchange.Request(
                         processes,
                         isOutnumbered || wasSuspended,

@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.observation.Causes;
 import dev.dispatch.engine.observation.FailureLog;
+import dev.dispatch.engine.observation.StackTraces;
 import dev.dispatch.engine.observation.Traces;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -22,6 +23,7 @@ public final class TurnObserver {
     private final Supplier<ObservationRegistry> registry;
     private final Traces traces;
     private final FailureLog failures;
+    final StackTraces stackTraces = new StackTraces();
 
     /** Asks for the registry only in a turn: its handlers may need the workers. */
     public TurnObserver(String kind, Supplier<ObservationRegistry> registry, Traces traces) {
@@ -84,11 +86,12 @@ public final class TurnObserver {
     }
 
     private void attempt(RunningTurn<?> turn, Observation observation) {
-        Causes causes = turn.attempt();
+        Causes causes = turn.attempt(observation.isNoop() ? null : traces.sampledId());
         observation.lowCardinalityKeyValue("outcome", causes == null ? "completed" : "failed");
         if (causes != null) {
             failures.log(turn.name(), "failed: " + turn.result().failure(), causes);
             observation.error(causes.failure());
+            stackTraces.add(causes);
         } else if (turn.isTimedOut()) {
             failures.log(
                     turn.name(),

@@ -50,6 +50,11 @@ public record WorkerKind<S>(
         return (Timing) TIMING.get(schedule);
     }
 
+    /** The schedule of a worker in words. Throws what the codec or the application throws. */
+    public String describeSchedule(WorkerSnapshot living) {
+        return timing(codec.read(WorkerEntry.of(living).state()).state()).describe();
+    }
+
     /** Throws an {@link UnreadableStateException} if the state does not fit its type. */
     Decoded<S> read(WorkerSnapshot worker) {
         try {

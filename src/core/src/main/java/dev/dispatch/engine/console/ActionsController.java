@@ -1,0 +1,195 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.registry.PageRequest;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.turn.KindRunner;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.util.Assert;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.RequestPredicates;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/** The API by which people change workers. Each change is logged. */
+record ActionsController(Kinds kinds) {
+    private static final int MAX_BODY_BYTES = 512 * 1_024;
+    private static final int LOGGED_NAMES = 20;
+    private static final Set<String> CRITERIA = Set.of("search", "status", "cause");
+    private static final Map<String, String> PAST =
+            Map.of("run", "ran", "pause", "paused", "resume", "resumed", "terminate", "terminated");
+
+    /** A retry may fail between the reading of a worker and its change. */
+    private static final int EDIT_ATTEMPTS = 3;
+
+    ServerResponse terminate(ServerRequest request) {
+        KindRunner<?> kind = kinds.of(request);
+        String name = Objects.requireNonNull(Kinds.withName(request).get("name"));
+        if (change(request, kind, "terminate", WorkerSelection.named(List.of(WorkerName.withSpaces(name)))) == 0) {
+            throw Kinds.noWorker(name);
+        }
+        return ServerResponse.noContent().build();
+    }
+
+    ServerResponse terminateAll(ServerRequest request) {
+        Map<String, String> parameters = Http.parameters(request, "search", "all");
+        String search = PageRequest.search(parameters.getOrDefault("search", ""));
+        Assert.isTrue(
+                parameters.getOrDefault("all", "false").equals(String.valueOf(search.isEmpty())),
+                "Set either search=… or all=true");
+        return Http.json(Map.of(
+                "terminated", change(request, kinds.of(request), "terminate", WorkerSelection.matching(search))));
+    }
+
+    ServerResponse steer(ServerRequest request) throws IOException {
+        Http.parameters(request);
+        KindRunner<?> kind = kinds.of(request);
+        WorkerSelection selection = selection(body(request, MAX_BODY_BYTES));
+        return Http.json(Map.of("workers", change(request, kind, request.pathVariable("action"), selection)));
+    }
+
+    private static int change(ServerRequest request, KindRunner<?> kind, String action, WorkerSelection selection) {
+        UUID command = UUID.randomUUID();
+        long now = System.currentTimeMillis();
+        String subject = kind.kind().name() + ": " + describe(selection);
+        try {
+            int changed = action.equals("terminate")
+                    ? kind.rosters().terminate(command, selection, now)
+                    : kind.rosters()
+                            .change(
+                                    selection,
+                                    part -> new WorkerCommand.SteerWorkers(
+                                            command,
+                                            part,
+                                            WorkerRoster.Steering.valueOf(action.toUpperCase(Locale.ROOT)),
+                                            now));
+            Audit.log(request, "%s %d of %s".formatted(PAST.get(action), changed, subject));
+            return changed;
+        } catch (WorkersUnavailableException e) {
+            Audit.log(
+                    request,
+                    "may have %s some of %s".formatted(action.equals("run") ? action : PAST.get(action), subject));
+            throw e;
+        }
+    }
+
+    private static String describe(WorkerSelection selection) {
+        List<String> names = selection.names();
+        String search = selection.search();
+        WorkerQuery.Filter filter = selection.filter();
+        if (search == null) {
+            return names.stream()
+                    .limit(LOGGED_NAMES)
+                    .collect(Collectors.joining("', '", "'", names.size() > LOGGED_NAMES ? "', …" : "'"));
+        }
+        return "all"
+                + (filter == null ? "" : " " + filter.condition().name().toLowerCase(Locale.ROOT))
+                + (filter == null || filter.cause() == 0 ? "" : " with the cause " + Kinds.id(filter.cause()))
+                + (search.isEmpty() ? "" : " matching '" + search + "'");
+    }
+
+    /** Replaces a state, unless it has changed since the person read it. */
+    ServerResponse edit(ServerRequest request) throws IOException {
+        Http.parameters(request);
+        KindRunner<?> kind = kinds.of(request);
+        // Indented, and escaped as a string
+        JsonNode body = body(
+                request,
+                MAX_BODY_BYTES + 4 * Math.min(kind.kind().settings().maxState().toBytes(), 1 << 26));
+        Assert.isTrue(
+                body.size() == 3
+                        && Stream.of("name", "revision", "state")
+                                .map(body::path)
+                                .allMatch(JsonNode::isString),
+                "The body must have the strings name, revision and state");
+        String name = WorkerName.withSpaces(body.get("name").stringValue());
+        for (int attempt = 0; attempt < EDIT_ATTEMPTS; attempt++) {
+            WorkerSnapshot worker = kind.rosters().lookUp(name).worker();
+            if (worker == null) {
+                throw Kinds.noWorker(name);
+            }
+            if (!WorkerDetails.revision(worker).equals(body.get("revision").stringValue())) {
+                throw new ResponseStatusException(
+                        HttpStatus.CONFLICT,
+                        "The state has changed since it was read. Pause the worker, and edit its present state");
+            }
+            if (edit(request, kind, worker, body.get("state").stringValue())) {
+                return Http.json(Map.of("workers", 1));
+            }
+        }
+        throw new ResponseStatusException(HttpStatus.CONFLICT, "The worker takes a turn. Pause it, and save again");
+    }
+
+    private static boolean edit(ServerRequest request, KindRunner<?> kind, WorkerSnapshot worker, String state) {
+        String change = "edited the state of '%s' of %s"
+                .formatted(worker.name(), kind.kind().name());
+        try {
+            boolean isMade = kind.edit(worker, state.getBytes(StandardCharsets.UTF_8)) == WorkerRoster.Update.MADE;
+            if (isMade) {
+                Audit.log(request, change);
+            }
+            return isMade;
+        } catch (WorkersUnavailableException e) {
+            Audit.log(request, "may have " + change);
+            throw e;
+        }
+    }
+
+    private static JsonNode body(ServerRequest request, long maxBytes) throws IOException {
+        // Other sites cannot send JSON without a CORS preflight
+        if (!RequestPredicates.contentType(MediaType.APPLICATION_JSON).test(request)) {
+            throw new ResponseStatusException(
+                    HttpStatus.UNSUPPORTED_MEDIA_TYPE, "Set the Content-Type to application/json.");
+        }
+        byte[] body = request.servletRequest().getInputStream().readNBytes((int) maxBytes + 1);
+        if (body.length > maxBytes) {
+            throw new ResponseStatusException(HttpStatus.CONTENT_TOO_LARGE, "The body is too large");
+        }
+        try {
+            return Http.JSON.readTree(body);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException("The body is not valid JSON, or repeats a field", e);
+        }
+    }
+
+    private static WorkerSelection selection(JsonNode body) {
+        JsonNode names = body.path("names");
+        if (body.size() == 1 && names.isArray()) {
+            Assert.isTrue(
+                    names.size() <= PageRequest.MAX_SIZE && names.valueStream().allMatch(JsonNode::isString),
+                    "'names' must be at most " + PageRequest.MAX_SIZE + " strings");
+            return WorkerSelection.named(names.valueStream()
+                    .map(JsonNode::stringValue)
+                    .map(WorkerName::withSpaces)
+                    .toList());
+        }
+        String search = PageRequest.search(body.path("search").stringValue(""));
+        WorkerQuery.Filter filter = Kinds.filter(
+                body.path("status").stringValue(null), body.path("cause").stringValue(null));
+        boolean hasCriteria = CRITERIA.containsAll(body.propertyNames())
+                && body.valueStream().allMatch(JsonNode::isString)
+                && (filter != null || !search.isEmpty());
+        Assert.isTrue(
+                hasCriteria || (body.size() == 1 && body.path("all").booleanValue(false)),
+                "The body must be one of {\"names\": [\"…\"]}, {\"search\": \"…\"} and {\"all\": true}; a search can have a status and a cause");
+        return new WorkerSelection(List.of(), search, Long.MAX_VALUE, filter);
+    }
+}

@@ -1,0 +1,60 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.registry.PageRequest;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.turn.KindRunner;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds the finished and terminated workers of a kind. The store has all that the kind keeps. Rosters have the latest, also unsaved ones. */
+record EndedWorkers(KindRunner<?> runner) {
+    private static final Comparator<WorkerSnapshot> LATEST_FIRST =
+            Comparator.comparingLong(WorkerSnapshot::endedAt).reversed().thenComparing(WorkerSnapshot::name);
+
+    Optional<WorkerSnapshot> find(String name) {
+        int key = runner.rosters().key(name);
+        return inRosters(Set.of(key), name)
+                .filter(ended -> ended.name().equals(name))
+                .findFirst()
+                .or(() -> runner.store()
+                        .flatMap(store -> store.findEnded(runner.kind().name(), key, name, since())));
+    }
+
+    /** The latest first. */
+    Roster.Slice page(PageRequest page) {
+        if (runner.store().isPresent()) {
+            return runner.store()
+                    .get()
+                    .listEnded(runner.kind().name(), page.search(), since(), page.page(), page.size());
+        }
+        Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
+        List<WorkerSnapshot> all = inRosters(runner.rosters().keys(), page.search())
+                .filter(ended -> names.add(ended.name()))
+                .toList();
+        return new Roster.Slice(
+                all.size(),
+                0,
+                all.stream()
+                        .skip((long) page.page() * page.size())
+                        .limit(page.size())
+                        .toList());
+    }
+
+    private Stream<WorkerSnapshot> inRosters(Set<Integer> keys, String search) {
+        long since = since();
+        return runner.rosters().query(keys, new WorkerCommand.FindEnds(search)).values().stream()
+                .flatMap(slice -> slice.workers().stream())
+                .filter(ended -> ended.endedAt() >= since)
+                .sorted(LATEST_FIRST);
+    }
+
+    private long since() {
+        return System.currentTimeMillis() - runner.kind().settings().keepEnded().toMillis();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerQuery.Filter.Condition;
+import dev.dispatch.engine.turn.KindRunner;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.ServerRequest;
+
+/** Finds the kind and the worker that a request is about. */
+record Kinds(Map<String, KindRunner<?>> all) {
+    KindRunner<?> of(ServerRequest request) {
+        String kind = request.pathVariable("kind");
+        KindRunner<?> runner = all.get(kind);
+        if (runner == null) {
+            throw new ResponseStatusException(HttpStatus.NOT_FOUND, "There are no workers of the kind '" + kind + "'");
+        }
+        return runner;
+    }
+
+    /** The parameters of a request for one worker, with its {@code name}, which may be in the path. */
+    static Map<String, String> withName(ServerRequest request, String... others) {
+        // Spring drops the rest of a segment, and would find the worker a for a;b
+        Assert.doesNotContain(request.requestPath().value(), ";", "Pass a name with a semicolon as ?name=");
+        String inPath = request.pathVariables().get("name");
+        Map<String, String> parameters =
+                Http.parameters(request, inPath == null ? StringUtils.addStringToArray(others, "name") : others);
+        Assert.notNull(
+                parameters.computeIfAbsent("name", missing -> inPath), "Required parameter 'name' is not present.");
+        return parameters;
+    }
+
+    static ResponseStatusException noWorker(String name) {
+        return new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no worker '" + name + "'");
+    }
+
+    /** Reads a {@code status} and a {@code cause}, which may be missing. Null for all workers. */
+    static WorkerQuery.@Nullable Filter filter(@Nullable String status, @Nullable String cause) {
+        if (status == null && cause == null) {
+            return null;
+        }
+        Assert.isTrue(
+                status == null || status.matches("failing|running|overdue|paused"),
+                "status must be failing, running, overdue or paused, or ended in a list; not '" + status + "'");
+        Assert.isTrue(cause == null || status == null || status.equals("failing"), "Only failing workers have a cause");
+        Assert.isTrue(
+                cause == null || cause.matches("(?!0{16})[0-9a-f]{16}"),
+                "cause must be that of a group of failures, not '" + cause + "'");
+        return new WorkerQuery.Filter(
+                status == null ? Condition.FAILING : Condition.valueOf(status.toUpperCase(Locale.ROOT)),
+                cause == null ? 0 : HexFormat.fromHexDigitsToLong(cause),
+                System.currentTimeMillis());
+    }
+
+    /** As text, since JavaScript rounds large numbers. */
+    static String id(long number) {
+        return HexFormat.of().toHexDigits(number);
+    }
+}

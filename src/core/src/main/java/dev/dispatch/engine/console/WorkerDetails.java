@@ -1,0 +1,89 @@
+package dev.dispatch.engine.console;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.turn.KindRunner;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the page of a worker shows besides its row in a list.
+ *
+ * @param schedule in words; null if the worker has ended, or is {@code unreadable}
+ * @param unreadable why the application cannot read or schedule the state
+ * @param stateText the state as a string, in which no parser rounds a number
+ * @param revision changes with the state
+ * @param stackTrace of the last failure; null if none is kept
+ * @param attempts the latest first
+ */
+record WorkerDetails(
+        @JsonUnwrapped WorkerResource summary,
+        @Nullable String schedule,
+        @Nullable String unreadable,
+        String stateText,
+        String revision,
+        @Nullable String stackTrace,
+        List<Attempt> attempts) {
+    /** See {@link History}. */
+    record Attempt(
+            Instant at,
+            int durationMillis,
+            String host,
+            String outcome,
+            int count,
+            @Nullable String message,
+            @Nullable String traceId,
+            @Nullable String traceUrl) {
+        static Attempt of(History line, @Nullable String traceUrl) {
+            String trace = line.trace();
+            return new Attempt(
+                    Instant.ofEpochMilli(line.at()),
+                    line.tookMillis(),
+                    line.host(),
+                    line.outcome().name().toLowerCase(Locale.ROOT),
+                    line.count(),
+                    line.message(),
+                    trace,
+                    trace == null || traceUrl == null
+                            ? null
+                            : traceUrl.replace(
+                                    ConsoleRoutes.TRACE_ID, URLEncoder.encode(trace, StandardCharsets.UTF_8)));
+        }
+    }
+
+    static WorkerDetails of(
+            WorkerResource summary, WorkerSnapshot worker, KindRunner<?> kind, @Nullable String traceUrl) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        String schedule = null;
+        String unreadable = null;
+        try {
+            schedule = worker.lives() ? kind.kind().describeSchedule(worker) : null;
+        } catch (RuntimeException e) {
+            unreadable = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
+        }
+        return new WorkerDetails(
+                summary,
+                schedule,
+                unreadable,
+                new String(entry.state(), StandardCharsets.UTF_8),
+                revision(worker),
+                entry.failure() == null ? null : kind.stackTrace(entry.failure().cause()),
+                History.lines(entry.history())
+                        .map(line -> Attempt.of(line, traceUrl))
+                        .toList());
+    }
+
+    /** Not {@link WorkerEntry#revision}, which each failed attempt changes. */
+    static String revision(WorkerSnapshot worker) {
+        return Kinds.id(worker.enlistedAt()
+                ^ UUID.nameUUIDFromBytes(WorkerEntry.of(worker).state()).getLeastSignificantBits());
+    }
+}

@@ -1,0 +1,76 @@
+package dev.dispatch.engine.state;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** JSON that a person has written. A mapper forgives what is a mistake here: a mistyped field, or a number that it rounds. */
+final class Edit {
+    private static final JsonMapper STRICT = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .build();
+
+    private final JsonNode written;
+
+    /** Throws an {@link IllegalArgumentException} unless it is JSON with a value. */
+    Edit(byte[] json) {
+        try {
+            written = STRICT.readTree(json);
+        } catch (JacksonException e) {
+            String line =
+                    e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
+            throw new IllegalArgumentException(
+                    "The state is not valid JSON%s: %s".formatted(line, e.getOriginalMessage()), e);
+        }
+        Assert.isTrue(!written.isMissingNode() && !written.isNull(), "The state must not be empty or null");
+    }
+
+    /**
+     * What the state lacks of this JSON; null if it has all.
+     *
+     * @param before the former state. Its unknown fields belong to another version, and may stay
+     * @param kept the new state as the codec writes it
+     */
+    @Nullable
+    String loss(Findings findings, byte[] before, byte[] kept) {
+        String former = new String(before, StandardCharsets.UTF_8); // may be no JSON at all
+        return loss(
+                "",
+                written,
+                STRICT.readTree(kept),
+                field -> findings.isUnknown(field) && !former.contains('"' + field + '"'));
+    }
+
+    private static @Nullable String loss(String path, JsonNode given, JsonNode kept, Predicate<String> isMistyped) {
+        if (given.isNumber() && kept.isNumber() && given.decimalValue().compareTo(kept.decimalValue()) != 0) {
+            return "%s would become %s".formatted(path.isEmpty() ? "it" : path, kept);
+        }
+        for (Map.Entry<String, JsonNode> field : given.properties()) {
+            String name = field.getKey();
+            String loss = !kept.has(name) && isMistyped.test(name)
+                    ? "it has no field " + path + "." + name
+                    : loss(path + "." + name, field.getValue(), kept.path(name), isMistyped);
+            if (loss != null) {
+                return loss;
+            }
+        }
+        for (int index = 0; given.isArray() && index < given.size(); index++) {
+            // A set may come back in another order, so its elements cannot be paired
+            JsonNode element = given.get(index);
+            String at = path + "[" + index + "]";
+            String loss = loss(at, element, kept.path(index), isMistyped);
+            if (loss != null && kept.valueStream().allMatch(other -> loss(at, element, other, isMistyped) != null)) {
+                return loss;
+            }
+        }
+        return null;
+    }
+}
