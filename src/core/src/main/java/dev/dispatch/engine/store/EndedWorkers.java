@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.WorkerTable.UPSERT;
+import static dev.dispatch.engine.store.WorkerRow.UPSERT;
 
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -20,25 +20,25 @@ final class EndedWorkers {
     /** Of a kind, unless more have ended within {@link StoreTable#ENDS_MILLIS}. */
     static final int MAX_KEPT = 1_000_000;
 
-    static final int MAX_COUNTED = 10_000;
+    private static final int MAX_COUNTED = 10_000;
 
     /** A larger deletion would keep other instances from writing to SQLite for too long. */
-    static final int MAX_DELETED = 50_000;
+    private static final int MAX_DELETED = 50_000;
 
     private static final long CLEANUP_MILLIS = 600_000;
     private static final String LATEST_FIRST = " ORDER BY kind DESC, ended_at DESC, name DESC";
 
     private record End(long at, String name) {}
 
-    private final WorkerTable table;
+    private final Database table;
     private Map<String, Duration> keptFor = Map.of();
     private int maxKept = MAX_KEPT;
     private long cleanedAt;
 
-    /** The kinds that the present cleanup has not finished. Their rows that ended before these times go. */
+    /** While a cleanup lasts, it deletes the rows of each kind that ended before this time. */
     private final Map<String, Long> cutOffs = new TreeMap<>();
 
-    EndedWorkers(WorkerTable table) {
+    EndedWorkers(Database table) {
         this.table = table;
     }
 
@@ -91,7 +91,7 @@ final class EndedWorkers {
                 .param("first", latestFirst.get(latestFirst.size() - 1).at())
                 .param("last", latestFirst.get(0).at())
                 .param("names", latestFirst.stream().map(End::name).toList())
-                .query((row, index) -> WorkerTable.read(row))
+                .query((row, index) -> WorkerRow.read(row))
                 .list();
     }
 
@@ -105,13 +105,19 @@ final class EndedWorkers {
     void deleteOld(Set<RosterId> rosters, long now) {
         Map<String, List<Integer>> keys = rosters.stream()
                 .collect(Collectors.groupingBy(RosterId::kind, Collectors.mapping(RosterId::key, Collectors.toList())));
-        if (!keys.isEmpty() && Math.abs(now - cleanedAt) > CLEANUP_MILLIS) {
-            cutOffs.putAll(table.query(jdbc ->
-                    keys.keySet().stream().collect(Collectors.toMap(kind -> kind, kind -> cutOff(jdbc, kind, now)))));
-            cleanedAt = now;
-        }
+        boolean isDue = !keys.isEmpty() && Math.abs(now - cleanedAt) > CLEANUP_MILLIS;
         cutOffs.keySet().retainAll(keys.keySet());
-        if (!cutOffs.isEmpty() && table.cleanUp(jdbc -> delete(jdbc, keys)) < MAX_DELETED) {
+        if (!isDue && cutOffs.isEmpty()) {
+            return;
+        }
+        int deleted = table.cleanUp(jdbc -> {
+            if (isDue) {
+                keys.keySet().forEach(kind -> cutOffs.put(kind, cutOff(jdbc, kind, now)));
+            }
+            return delete(jdbc, keys);
+        });
+        cleanedAt = isDue ? now : cleanedAt;
+        if (deleted < MAX_DELETED) {
             cutOffs.clear();
         }
     }

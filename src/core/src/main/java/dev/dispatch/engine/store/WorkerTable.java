@@ -1,14 +1,16 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.engine.store.WorkerRow.TABLE;
+import static dev.dispatch.engine.store.WorkerRow.UPSERT;
+
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.WorkerRow.QueryableJson;
 import java.nio.charset.StandardCharsets;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,9 +38,9 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
 class WorkerTable extends Database implements StoreTable {
-    private static final String NAME = "dispatch_workers";
+
     private static final List<String> TABLES =
-            List.of(NAME, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
+            List.of(TABLE, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
 
     // The size of a batch, as far as the largest state allows
     private static final int BATCH_BYTES = 32 << 20;
@@ -46,17 +48,6 @@ class WorkerTable extends Database implements StoreTable {
     private static final int MAX_BATCH = 5_000;
 
     private static final int SAMPLE_SIZE = 20;
-
-    private static final String COLUMNS = """
-            kind, roster, name, state, enlisted_at, turn, next_turn_at, last_turn_at, took_millis, version, paused, failures, \
-            failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, term, exact_state""";
-
-    /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
-    static final Upsert UPSERT = new Upsert(
-            NAME,
-            COLUMNS,
-            3,
-            "old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))");
 
     /** Sorts before all names. To some databases, an empty text is null. */
     private static final String BEFORE_NAMES = " ";
@@ -125,7 +116,7 @@ class WorkerTable extends Database implements StoreTable {
     public void open() {
         int version = query(this::version);
         if (version > 0 && !wasOpened) {
-            requireSound(NAME); // not the tables of the application
+            requireSound(TABLE); // not the tables of the application
             requireExact();
         }
         if (version < schema().latest()) {
@@ -207,7 +198,7 @@ class WorkerTable extends Database implements StoreTable {
         if (tables.contains(schema.history())) {
             schema.version(this, jdbc); // refuses a newer one
         }
-        return !tables.contains(NAME) ? 0 : tables.containsAll(TABLES) ? schema.latest() : schema.latest() - 1;
+        return !tables.contains(TABLE) ? 0 : tables.containsAll(TABLES) ? schema.latest() : schema.latest() - 1;
     }
 
     private void upgrade(int version) {
@@ -275,7 +266,7 @@ class WorkerTable extends Database implements StoreTable {
         return query(jdbc -> jdbc.query(
                 "SELECT state, exact_state FROM dispatch_workers WHERE kind = ? AND ended_at IS NULL ORDER BY roster, name"
                         + dialect().limit(SAMPLE_SIZE),
-                (row, index) -> state(row),
+                (row, index) -> WorkerRow.state(row),
                 kind));
     }
 
@@ -318,7 +309,7 @@ class WorkerTable extends Database implements StoreTable {
                 workers,
                 batchSize(),
                 UPSERT.expiringBefore(expiredBefore),
-                row -> values(row.roster(), row.worker()),
+                row -> WorkerRow.values(row.roster(), row.worker()),
                 (jdbc, rows) -> Outbox.delete(jdbc, rows.stream().flatMap(applied)));
         // Left are the rows that found no worker, and those of rejected workers, which must not be applied again
         Set<Receipt> rest =
@@ -338,39 +329,9 @@ class WorkerTable extends Database implements StoreTable {
     @Override
     public Optional<WorkerSnapshot> find(RosterId roster, String name) {
         String select = UPSERT.select() + "WHERE kind = ? AND roster = ? AND name = ?";
-        return query(jdbc -> jdbc.query(select, (row, index) -> read(row), roster.kind(), roster.key(), name)).stream()
+        return query(jdbc -> jdbc.query(select, (row, index) -> WorkerRow.read(row), roster.kind(), roster.key(), name))
+                .stream()
                 .findFirst();
-    }
-
-    private static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
-        WorkerEntry entry = WorkerEntry.of(worker);
-        WorkerEntry.Failure failure = entry.failure();
-        String exact = new String(entry.state(), StandardCharsets.UTF_8);
-        String state = QueryableJson.of(exact);
-        return new @Nullable Object[] {
-            roster.kind(),
-            roster.key(),
-            worker.name(),
-            state,
-            worker.enlistedAt(),
-            worker.turns(),
-            worker.nextTurnAt() == Roster.NEVER ? null : worker.nextTurnAt(),
-            entry.lastDueAt() == WorkerEntry.NO_TURN ? null : entry.lastDueAt(),
-            entry.tookMillis(),
-            entry.version(),
-            entry.paused() ? 1 : 0,
-            entry.failedAttempts(),
-            failure == null ? null : failure.dueAt(),
-            failure == null ? null : failure.since(),
-            failure == null ? null : failure.at(),
-            failure == null ? null : failure.message().replace('\0', QueryableJson.REPLACEMENT),
-            worker.lives() ? null : worker.endedAt(),
-            entry.schedule(),
-            entry.plannedAt() == Roster.NEVER ? null : entry.plannedAt(),
-            entry.edit(),
-            entry.term(),
-            state.equals(exact) ? null : exact
-        };
     }
 
     /**
@@ -413,7 +374,7 @@ class WorkerTable extends Database implements StoreTable {
     private List<Row> page(RosterId first, String after, int size, long since) {
         List<Row> unqueryable = new ArrayList<>();
         RowMapper<Row> reader = (result, index) -> {
-            Row row = new Row(new RosterId(result.getString("kind"), result.getInt("roster")), read(result));
+            Row row = new Row(new RosterId(result.getString("kind"), result.getInt("roster")), WorkerRow.read(result));
             measure(row.worker());
             String state = result.getString("state");
             if (!QueryableJson.of(state).equals(state)) {
@@ -458,59 +419,10 @@ class WorkerTable extends Database implements StoreTable {
                 updates));
     }
 
-    static WorkerSnapshot read(ResultSet row) throws SQLException {
-        String message = row.getString("failure");
-        WorkerEntry.Failure failure = message == null
-                ? null
-                : new WorkerEntry.Failure(
-                        row.getInt("failures"),
-                        row.getLong("failed_turn_at"),
-                        row.getLong("failing_since"),
-                        row.getLong("failed_at"),
-                        message,
-                        0);
-        long endedAt = row.getLong("ended_at");
-        return new WorkerSnapshot(
-                row.getString("name"),
-                new WorkerEntry(
-                        state(row),
-                        row.getLong("version"),
-                        time(row, "last_turn_at", WorkerEntry.NO_TURN),
-                        row.getInt("took_millis"),
-                        0,
-                        row.getInt("paused") != 0,
-                        0,
-                        failure,
-                        null,
-                        row.getLong("schedule"),
-                        time(row, "planned_at", Roster.NEVER),
-                        row.getInt("edit"),
-                        row.getLong("term"),
-                        null),
-                row.getLong("enlisted_at"),
-                row.getInt("turn"),
-                time(row, "next_turn_at", Roster.NEVER),
-                endedAt,
-                endedAt == 0 ? null : Tombstone.Cause.TERMINATED);
-    }
-
-    /** The original counts only while it corresponds to {@code state}, which a person or an earlier version may have changed. */
-    private static byte[] state(ResultSet row) throws SQLException {
-        String state = row.getString("state");
-        String exact = row.getString("exact_state");
-        return (exact != null && QueryableJson.of(exact).equals(state) ? exact : state)
-                .getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static long time(ResultSet row, String column, long none) throws SQLException {
-        long time = row.getLong(column);
-        return row.wasNull() ? none : time;
-    }
-
     @Override
     public void endMissing(RosterId roster, Map<String, Long> living, long endedAt) {
         endMissing(
-                NAME,
+                TABLE,
                 "kind = ? AND roster = ?",
                 List.of(roster.kind(), roster.key()),
                 "ended_at = " + endedAt,

@@ -25,6 +25,10 @@ CREATE TABLE IF NOT EXISTS dispatch_workers (
     edit INTEGER DEFAULT 0 NOT NULL, -- part of the id of a turn
     term BIGINT DEFAULT 0 NOT NULL, -- of the cluster at the last change
     exact_state LONGTEXT, -- the original, if state has substitutes for characters or numbers
+    finished INTEGER, -- 1 if a turn has finished the worker, 0 if it was terminated
+    cause BIGINT DEFAULT 0 NOT NULL, -- a fingerprint that groups failures, or 0 if it is unknown
+    attempts LONGTEXT, -- the last ones, one in each line
+    stamp BIGINT DEFAULT 0 NOT NULL, -- tells whether the three columns above belong to the others
     PRIMARY KEY (kind, roster, name),
     INDEX dispatch_workers_ended (kind, ended_at, name)
 ) ENGINE = InnoDB ROW_FORMAT = DYNAMIC CHARACTER SET utf8mb4 COLLATE utf8mb4_0900_bin;

@@ -10,6 +10,14 @@ ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS edit INTEGER NOT NULL DEFA
 ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS term BIGINT NOT NULL DEFAULT 0;
 -- The original, if state lacks characters or numbers that PostgreSQL's jsonb refuses
 ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS exact_state TEXT;
+-- 1 if a turn has finished the worker, 0 if it was terminated; null if it lives, or if this is unknown
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS finished INTEGER;
+-- A fingerprint that groups failures; 0 if it is unknown
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS cause BIGINT NOT NULL DEFAULT 0;
+-- The last attempts, one in each line
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS attempts TEXT;
+-- Tells whether a version that knows only V1 has changed the row since the three columns above were written
+ALTER TABLE dispatch_workers ADD COLUMN IF NOT EXISTS stamp BIGINT NOT NULL DEFAULT 0;
 
 CREATE INDEX IF NOT EXISTS dispatch_workers_ended ON dispatch_workers (kind, ended_at, name) WHERE ended_at IS NOT NULL;
 

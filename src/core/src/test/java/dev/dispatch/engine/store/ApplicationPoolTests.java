@@ -7,10 +7,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
+import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.TestSettings;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -31,10 +34,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
@@ -159,6 +164,50 @@ class ApplicationPoolTests {
                     .isNull();
         }
         assertThat(names(url, "shop.dispatch_workers")).containsExactly("Ada");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void lookupOfEndsConnectsBesideThePoolAndDisconnects(boolean isApplication) {
+        String url = PostgresqlServer.shared().createDatabase();
+        JdbcTemplate sql = new JdbcTemplate(connect(url));
+        String sessions =
+                "SELECT pid, query FROM pg_stat_activity WHERE datname = current_database() AND backend_type = 'client backend' AND pid <> pg_backend_pid()";
+        try (HikariDataSource pool = ItemApplication.pool(url)) {
+            WorkerStore store = WorkerStore.open(
+                            isApplication
+                                    ? TestSettings.of()
+                                    : TestSettings.of(
+                                            "dispatch.store.url=" + url,
+                                            "dispatch.store.username=" + PostgresqlServer.USER,
+                                            "dispatch.store.password=" + PostgresqlServer.PASSWORD),
+                            isApplication ? new StaticListableBeanFactory(Map.of("pool", pool)) : null,
+                            new TaskFailures(Meters.NONE))
+                    .orElseThrow();
+            List<Map<String, Object>> before = sql.queryForList(sessions);
+
+            assertThat(store.listEnded("sites", "", 0, 0, 10).matching()).isZero();
+
+            await().untilAsserted(() ->
+                    assertThat(sql.queryForList(sessions)).hasSize(1).isSubsetOf(before));
+            store.close();
+        }
+    }
+
+    @Test
+    void lookupOfEndsDoesNotJoinTheTransactionOfItsCaller() {
+        DataSource database = connect(TestDatabase.H2.create(folder));
+        WorkerTable table =
+                new WorkerTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}), "shop");
+        WorkerStore store = new WorkerStore(table, new StoreStatus(Meters.NONE), failure -> {}).opened();
+        save(table);
+
+        new TransactionTemplate(new DataSourceTransactionManager(database)).executeWithoutResult(transaction -> {
+            new JdbcTemplate(database).update("UPDATE dispatch_workers SET ended_at = 1");
+
+            assertThat(store.findEnded("sites", 5, "Ada", 0)).isEmpty();
+        });
+        assertThat(store.findEnded("sites", 5, "Ada", 0)).isPresent();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.dispatch.engine.store;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyBoolean;
@@ -24,6 +25,7 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -105,6 +107,10 @@ class WorkerStoreTests {
 
     private Map<String, Rosters> kinds() {
         return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
+    }
+
+    private void start() {
+        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
     }
 
     private StoredRosters rosters() {
@@ -217,7 +223,7 @@ class WorkerStoreTests {
         cluster.clear();
         connections.set(0);
 
-        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
+        start();
         store.awaitLoaded();
 
         assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.size() == 2);
@@ -365,9 +371,55 @@ class WorkerStoreTests {
     }
 
     @Test
+    void oldEndDoesNotHideThatRowsAreLost() {
+        StoredRosters rosters = rosters();
+        rosters.own().forEach(id -> enlist(id, "w", 1));
+        enlist(FIRST, "ended", 1);
+        saveNext(rosters);
+        roster(FIRST).terminate(UUID.randomUUID(), WorkerSelection.matching("ended"), LONG_AGO);
+        saveNext(rosters);
+        for (int check = 0; check < 3; check++) {
+            assertThat(rosters.hasLostWitness(rosters.own())).isFalse();
+        }
+
+        sql.update("DELETE FROM dispatch_workers");
+
+        assertThat(rosters.hasLostWitness(rosters.own())).isTrue();
+    }
+
+    @Test
+    void manyEndsAreCountedToALimitAndDeletedInSteps() {
+        sql.update("""
+                WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 60000)
+                INSERT INTO dispatch_workers (kind, roster, name, state, enlisted_at, turn, took_millis, version, paused, failures, ended_at)
+                SELECT iif(n % 2, 'a', 'b'), 0, 'w' || n, '1', 0, 0, 0, 0, 0, 0, n FROM numbers""");
+        assertThat(store.listEnded("a", "", 0, 0, 1).matching()).isEqualTo(10_000);
+        Set<RosterId> own = Set.of(new RosterId("a", 0), new RosterId("b", 0));
+        long now = System.currentTimeMillis();
+
+        for (int left : List.of(10_000, 0)) {
+            table.maintain(own, now);
+            assertThat(sql.queryForObject("SELECT count(*) FROM dispatch_workers", Integer.class))
+                    .isEqualTo(left);
+        }
+        connections.set(0);
+        table.maintain(own, now + 1_000);
+        assertThat(connections).hasValue(0);
+    }
+
+    @Test
+    void lookupInAStoreThatFailsSaysWhy() {
+        isConnected = completedFuture(false);
+
+        assertThatThrownBy(() -> store.findEnded("a", 0, "Ada", 0))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessage("the store failed: Connection refused");
+    }
+
+    @Test
     void stopSavesAllChangesOfAnotherInstance() {
         enlist(OF_ANOTHER_INSTANCE, "w", 5_400);
-        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
+        start();
 
         store.stop();
 
@@ -460,7 +512,7 @@ class WorkerStoreTests {
     @Test
     void storeThatHangsBeforeAnyRosterIsLoadedIsNotSafe() {
         isConnected = new CompletableFuture<>();
-        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
+        start();
         CompletableFuture<Void> loaded = inBackground(store::awaitLoaded);
         await().until(() -> connections.get() > 0);
 
@@ -483,7 +535,7 @@ class WorkerStoreTests {
         assertThat(store.sample("b")).isEmpty();
         assertThat(connections).hasValue(1);
         enlist(FIRST, "w", 3);
-        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
+        start();
         store.awaitLoaded();
 
         assertThat(cluster).containsOnlyKeys(FIRST);

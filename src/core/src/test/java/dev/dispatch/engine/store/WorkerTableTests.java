@@ -3,6 +3,8 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -14,9 +16,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -49,6 +53,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 })
 class WorkerTableTests {
     private static final long NOW = 1_764_300_000_123L;
+    private static final long DAY = 86_400_000;
     private static final RosterId SITES = new RosterId("sites", 5);
 
     /** The tests of a database share its tables. */
@@ -271,8 +276,7 @@ class WorkerTableTests {
         assertThat(state("Ada")).isEqualTo("none");
         assertThat(state("Bob")).isEqualTo("1");
         table.maintain(Set.of(SITES), NOW + 4_000_000);
-        assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))
-                .containsExactly("Bob");
+        assertThat(rows()).containsExactly("Bob");
     }
 
     @Test
@@ -358,6 +362,153 @@ class WorkerTableTests {
                 .containsExactlyInAnyOrder("sites5Recent", "sites6Old", "mails5Old");
     }
 
+    private static WorkerSnapshot ended(String name, long endedAt) {
+        return worker(name, 1, "1", null, endedAt);
+    }
+
+    private List<String> rows() {
+        return new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class);
+    }
+
+    @Test
+    void endsStayForTheTimeOfTheirKindButAtLeastAnHour() {
+        table.expect(Map.of("sites", Duration.ofDays(7), "mails", Duration.ZERO));
+        save(ended("Week", NOW - 7 * DAY), ended("Older", NOW - 7 * DAY - 1), worker("Ada", 1, "1", null, 0));
+        RosterId mails = new RosterId("mails", 5);
+        table.save(Map.of(mails, List.of(ended("Hour", NOW - 3_600_000), ended("Earlier", NOW - 3_600_001))));
+
+        table.maintain(Set.of(SITES, mails), NOW);
+
+        assertThat(rows()).containsExactlyInAnyOrder("Week", "Ada", "Hour");
+    }
+
+    @Test
+    void onlyTheLatestEndsOfAKindStayBeyondTheHour() {
+        RosterId other = new RosterId("sites", 6);
+        table.save(Map.of(other, List.of(ended("Second", NOW - 2 * DAY))));
+        table.save(Map.of(new RosterId("mails", 5), List.of(ended("Mail", NOW))));
+        save(
+                ended("First", NOW - DAY),
+                ended("Third", NOW - 3 * DAY),
+                ended("Fourth", NOW - 4 * DAY),
+                worker("Ada", 1, "1", null, 0));
+        EndedWorkers ends = new EndedWorkers(table);
+        ends.keep(Map.of("sites", Duration.ofDays(7)), 3);
+
+        ends.deleteOld(Set.of(SITES), NOW);
+        assertThat(rows()).containsExactlyInAnyOrder("Ada", "Mail", "First", "Second", "Third");
+
+        save(ended("a", NOW + 1), ended("b", NOW + 2), ended("c", NOW + 3), ended("d", NOW + 4));
+        ends.deleteOld(Set.of(SITES, other), NOW + 1_000_000);
+        assertThat(rows()).containsExactlyInAnyOrder("Ada", "Mail", "a", "b", "c", "d");
+    }
+
+    private List<String> listed(String search, long since, int page, int size) {
+        return store().listEnded("sites", search, since, page, size).workers().stream()
+                .map(WorkerSnapshot::name)
+                .toList();
+    }
+
+    private WorkerStore store() {
+        return new WorkerStore(table, new StoreStatus(Meters.NONE), failure -> {});
+    }
+
+    @Test
+    void endsAreFoundAndListedLatestFirst() {
+        save(ended("b", NOW - 1), ended("c", NOW - DAY), ended("Old", NOW - DAY - 1), worker("Ada", 1, "1", null, 0));
+        table.save(Map.of(new RosterId("sites", 6), List.of(ended("a", NOW - 1), ended("d", NOW))));
+        table.save(Map.of(new RosterId("mails", 5), List.of(ended("a", NOW - 1))));
+
+        assertThat(listed("", NOW - DAY, 0, 10)).containsExactly("d", "b", "a", "c");
+        assertThat(listed("", NOW - DAY, 0, 2)).containsExactly("d", "b");
+        assertThat(listed("", NOW - DAY, 1, 2)).containsExactly("a", "c");
+        assertThat(store().listEnded("sites", "", NOW - DAY, Integer.MAX_VALUE, 2))
+                .isEqualTo(new Roster.Slice(4, 0, List.of()));
+        assertThat(store().findEnded("sites", 5, "c", NOW - DAY)).contains(ended("c", NOW - DAY));
+        assertThat(List.of("Old", "Ada", "C", "\0"))
+                .allMatch(name -> store().findEnded("sites", 5, name, NOW - DAY).isEmpty());
+    }
+
+    @Test
+    void searchOfEndsIsAPlainPartOfTheNameInAnyCase() {
+        List<String> names = List.of("Ada", "ADA 2", "Adä", "ÄRGER", "Жук", "50%", "a_b", "a\\b", "a!b", "o'?:x", "🦸");
+        save(names.stream().map(name -> ended(name, NOW)).toArray(WorkerSnapshot[]::new));
+
+        for (String search : List.of(
+                "aDa", "ä", "Ä", "är", "жУК", "%", "_", "\\", "!", "a!", "'?:", "🦸", "a ", "\0", "ä".repeat(60_000))) {
+            assertThat(listed(search, 0, 0, 20))
+                    .as(search)
+                    .containsExactlyInAnyOrderElementsOf(names.stream()
+                            .filter(name -> name.toLowerCase(Locale.ROOT).contains(search.toLowerCase(Locale.ROOT)))
+                            .toList());
+        }
+    }
+
+    /** Such as a worker that returns with a merge after hours. MySQL checks the condition again after it has assigned {@code ended_at}. */
+    @Test
+    void endThatIsOlderThanAnHourYieldsToAnyWorker() {
+        table.expect(Map.of("sites", Duration.ofDays(7)));
+        save(ended("Same", NOW + 1), ended("Earlier", NOW + 1), ended("Recent", NOW + DAY - 3_600_000));
+        table.maintain(Set.of(SITES), NOW + DAY);
+        WorkerSnapshot same = worker("Same", 0, "2", null, 0);
+        WorkerSnapshot earlier = new WorkerSnapshot("Earlier", same.state(), NOW - 5, 0, NOW, 0, null);
+
+        save(same, earlier, worker("Recent", 2, "2", null, 0));
+
+        assertThat(load(SITES).living()).containsExactlyInAnyOrder(same, earlier);
+    }
+
+    private static WorkerSnapshot withHistory(String name, long endedAt, @Nullable Cause how) {
+        History failed = History.of(NOW - 7, 5, History.Outcome.FAILED, "web-1", "No \"answer\" 🦸", "0af7");
+        History history = History.of(NOW, 3, History.Outcome.FINISHED, "web-2", null, null)
+                .after(failed, History.Room.ALL);
+        WorkerEntry.Failure failure =
+                new WorkerEntry.Failure(0, NOW - 9, NOW - 8, NOW - 7, "No answer", Long.MIN_VALUE + 1);
+        WorkerEntry entry = new WorkerEntry(
+                new byte[] {'7'}, NOW, NOW, 3, 0, false, 0, failure, null, 0, Roster.NEVER, 0, 0, history);
+        return new WorkerSnapshot(name, entry, NOW, 3, Roster.NEVER, endedAt, how);
+    }
+
+    @Test
+    void endSavesItsCauseAndFinalEntryAlsoOverAHigherVersion() {
+        List<WorkerSnapshot> ends = List.of(
+                withHistory("Finished", NOW + 2, Cause.FALLEN), withHistory("Terminated", NOW + 1, Cause.TERMINATED));
+        save(worker("Finished", NOW + 9, "1", null, 0), withHistory("Living", 0, null));
+
+        table.save(Map.of(SITES, ends));
+
+        assertThat(store().listEnded("sites", "", 0, 0, 10).workers()).isEqualTo(ends);
+        assertThat(load(SITES).living()).containsExactly(withHistory("Living", 0, null));
+    }
+
+    @Test
+    void columnsThatAnEarlierVersionHasLeftBehindAreIgnored() {
+        save(withHistory("Namesake", NOW, Cause.FALLEN), withHistory("Failed", 0, null), withHistory("Ended", 0, null));
+        JdbcTemplate released = new JdbcTemplate(pool);
+        released.update("UPDATE dispatch_workers SET enlisted_at = enlisted_at + 1 WHERE name = 'Namesake'");
+        released.update("UPDATE dispatch_workers SET version = version + 1, failure = 'Other' WHERE name = 'Failed'");
+        released.update("UPDATE dispatch_workers SET ended_at = ? WHERE name = 'Ended'", NOW);
+
+        WorkerSnapshot namesake = table.find(SITES, "Namesake").orElseThrow();
+        assertThat(namesake.cause()).isNull();
+        assertThat(WorkerEntry.of(namesake).history()).isNull();
+        assertThat(WorkerEntry.of(table.find(SITES, "Failed").orElseThrow()).failure())
+                .isEqualTo(new WorkerEntry.Failure(0, NOW - 9, NOW - 8, NOW - 7, "Other", 0));
+        assertThat(table.find(SITES, "Ended")).contains(withHistory("Ended", NOW, null));
+    }
+
+    /** A page that had read the large state would be smaller. */
+    @Test
+    void loadReadsNoOldEnd() {
+        save(worker("Ada", 1, "1", null, 0), ended("Old", NOW - DAY));
+        new JdbcTemplate(pool).update("UPDATE dispatch_workers SET state = ? WHERE name = 'Old'", "1".repeat(70_000));
+        int pageSize = table.batchSize();
+
+        assertThat(load(SITES).size()).isOne();
+
+        assertThat(table.batchSize()).isEqualTo(pageSize);
+    }
+
     /** The other instance could be waiting for a row that the deletion has locked. */
     @Test
     void deletionDoesNotWaitForARowThatAnotherInstanceSaves() throws SQLException {
@@ -373,8 +524,7 @@ class WorkerTableTests {
             table.maintain(Set.of(SITES), NOW);
             other.commit();
         }
-        assertThat(new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class))
-                .containsExactly("Ada");
+        assertThat(rows()).containsExactly("Ada");
     }
 
     @Test
