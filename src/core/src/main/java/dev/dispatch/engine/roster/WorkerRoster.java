@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -79,6 +80,9 @@ public final class WorkerRoster extends Roster {
 
     /** The rows of the outbox that are applied and may not be deleted yet, each with the position after its effect. */
     private final Map<Receipt, Long> receipts = new LinkedHashMap<>();
+
+    /** The names that had rows in the outbox at the load, until the first home or the first of those rows. */
+    private final Set<String> awaited = new TreeSet<>();
 
     /** As the latest {@link Request} said. */
     private boolean isOutnumbered;
@@ -144,6 +148,7 @@ public final class WorkerRoster extends Roster {
             long[] exchanges,
             Receipt[] receipts,
             long[] positions,
+            String[] awaited,
             boolean isOutnumbered,
             boolean isMerged,
             long[] terms,
@@ -178,6 +183,7 @@ public final class WorkerRoster extends Roster {
         restored.load(snapshot);
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
+        restored.awaited.addAll(List.of(extras.awaited()));
         restored.lineage = new Lineage(extras.terms(), extras.isStale());
         extras.ends().forEach(restored.ends::add);
         restored.activity = new Activity(extras.activity());
@@ -210,6 +216,7 @@ public final class WorkerRoster extends Roster {
                 exchanges.values().stream().mapToLong(Long::longValue).toArray(),
                 receipts.keySet().toArray(Receipt[]::new),
                 receipts.values().stream().mapToLong(Long::longValue).toArray(),
+                awaited.toArray(String[]::new),
                 isOutnumbered,
                 isMerged,
                 lineage.terms(),
@@ -277,12 +284,15 @@ public final class WorkerRoster extends Roster {
     @Override
     public Roster refreshed(Roster loaded) {
         WorkerRoster stored = (WorkerRoster) loaded;
-        return stored.plus(newsFor(stored), false);
+        WorkerRoster merged = stored.plus(newsFor(stored), false);
+        stored.awaited.forEach(merged::awaitOutbox); // also if the stale copy has the later state
+        return merged;
     }
 
     private WorkerRoster plus(WorkerRoster other, boolean isStale) {
         WorkerRoster merged = (WorkerRoster) super.mergedWith(other);
         merged.lineage = lineage.plus(other.lineage, isStale);
+
         Stream.concat(ends.items().stream(), other.ends.items().stream())
                 .distinct()
                 .sorted(Comparator.comparingLong(WorkerSnapshot::endedAt).thenComparing(WorkerSnapshot::name))
@@ -391,17 +401,20 @@ public final class WorkerRoster extends Roster {
             changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
             receipts.put(row, changes.end());
         }
+        awaited.remove(row.name());
         hold(row.name(), isDone && !isFollowed ? 0 : now + OUTBOX_MILLIS);
         return isDone;
     }
 
     /** Holds the turn of a loaded worker until its rows of the outbox are applied, which may end it. */
     public void awaitOutbox(String name) {
+        awaited.add(name);
         hold(name, UNTIL_FIRST_HOME);
     }
 
     /** The wait for the outbox begins when turns could: the cluster may have had too few instances since the load. */
     private void limitHolds(long now) {
+        awaited.clear();
         for (int slot = 0; slot < workers.size(); slot++) {
             if (workers.entry(slot).heldUntil() == UNTIL_FIRST_HOME) {
                 workers.set(slot, workers.entry(slot).held(now + OUTBOX_MILLIS));

@@ -155,6 +155,20 @@ class WorkerMergeTests {
     }
 
     @Test
+    void laterStateOfAStaleCopyWaitsForTheRowsOfTheOutbox() {
+        WorkerRoster stale = steered(loadedIn(1), Steering.RUN, NOW + 1);
+        WorkerRoster empty = WorkerRoster.stored(200);
+        empty.enter(2);
+        empty.awaitOutbox("Ada");
+
+        Roster refreshed = stale.refreshed(copy(empty));
+
+        assertThat(stale.nextDueAt()).isLessThanOrEqualTo(NOW + 1);
+        assertThat(ada(refreshed)).isEqualTo("running");
+        assertThat(refreshed.nextDueAt()).isGreaterThan(NOW + 60_000);
+    }
+
+    @Test
     void adoptedCopyKeepsWorkersThatTheStoreHasRejected() {
         WorkerRoster acting = loadedIn(1);
         acting.adopt();
