@@ -173,6 +173,7 @@ class DocumentationTest {
                 Map.of("dispatch.cluster.name", "", "dispatch.web.enabled", "true", "dispatch.web.path", "/dispatch"));
         settings.putAll(
                 Map.of("dispatch.enabled", "true", "dispatch.web.role", "DISPATCH", "dispatch.web.local", "false"));
+        settings.put("dispatch.web.trace-url", "");
 
         assertThat(documentedSettings("reference.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }

@@ -55,9 +55,10 @@ final class Edit {
         }
         for (Map.Entry<String, JsonNode> field : given.properties()) {
             String name = field.getKey();
+            String at = path.isEmpty() ? name : path + "." + name;
             String loss = !kept.has(name) && isMistyped.test(name)
-                    ? "it has no field " + path + "." + name
-                    : loss(path + "." + name, field.getValue(), kept.path(name), isMistyped);
+                    ? "it has no field " + at
+                    : loss(at, field.getValue(), kept.path(name), isMistyped);
             if (loss != null) {
                 return loss;
             }

@@ -2,6 +2,9 @@ package dev.dispatch.engine.roster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.history.Activity;
+import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.roster.Exchange.Answer;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster.Steering;
@@ -109,6 +112,66 @@ class WorkerRosterTests {
 
     private void enlistDueAt(String name, long at) {
         roster.enlist(UUID.randomUUID(), Results.of(List.of(Result.ofNew(name, state("new"), due(at)))), now);
+    }
+
+    @Test
+    void historyHasEachAttemptAlsoInACopy() {
+        enlist("Ada");
+        exchange(
+                GOTHAM, 0, List.of(new Result("Ada", begin(GOTHAM), null, due(now), "down", Result.Outcome.FAILED, 7)));
+        begin(GOTHAM);
+        processes = Set.of(METROPOLIS);
+        now += 100;
+        exchange(
+                METROPOLIS,
+                0,
+                List.of(new Result("Ada", begin(METROPOLIS), state("sent"), due(now), "", Result.Outcome.FINISHED, 9)));
+
+        WorkerSnapshot ended =
+                WorkerRoster.of(roster.snapshot(), roster.extras()).ends("ad").get(0);
+
+        assertThat(ended.cause()).isEqualTo(Tombstone.Cause.FALLEN);
+        assertThat(WorkerEntry.of(ended).state()).isEqualTo(state("sent"));
+        assertThat(History.write(WorkerEntry.of(ended).history()))
+                .isEqualTo(
+                        "1100\t9\tFINISHED\t1\tweb-1\t\t\n1000\t0\tLOST\t1\tweb-1\t\t\n1000\t7\tFAILED\t1\tweb-1\t\tdown");
+    }
+
+    @Test
+    void historiesAndEndsOfALargeRosterAreBounded() {
+        enlist(IntStream.range(0, 2_000).mapToObj(n -> "w" + n).toArray(String[]::new));
+        for (int round = 0; round < 12; round++) {
+            List<Result> failures = exchange(GOTHAM, 2_000, List.of()).due().stream()
+                    .map(each -> new Result(each.name(), token(each), null, due(now), "down", Result.Outcome.FAILED, 7))
+                    .toList();
+            exchange(GOTHAM, 0, failures);
+        }
+        assertThat(roster.living())
+                .allMatch(each -> History.length(WorkerEntry.of(each).history()) == 3);
+
+        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
+        assertThat(roster.ends("")).hasSizeBetween(50, 100);
+    }
+
+    @Test
+    void backlogAndLatenessShowInTheMinutesInWhichNoTurnCouldBegin() {
+        enlist("Ada", "Bob", "Cid");
+        now = 150_000;
+        WorkerSnapshot first = exchange(GOTHAM, 1, List.of()).due().get(0);
+        exchange(GOTHAM, 0, List.of(success(first.name(), token(first), "done", Roster.NEVER)));
+
+        for (int look = 0; look < 2; look++) { // a look changes nothing
+            assertThat(Survey.minutes(List.of(roster.survey(now)), now).subList(56, 60))
+                    .containsExactly(
+                            new Activity.Minute(Instant.ofEpochSecond(-60), 0, 0, 0, 0),
+                            new Activity.Minute(Instant.ofEpochSecond(0), 0, 0, 59_000, 3),
+                            new Activity.Minute(Instant.ofEpochSecond(60), 0, 0, 119_000, 3),
+                            new Activity.Minute(Instant.ofEpochSecond(120), 1, 0, 149_000, 2));
+        }
+        assertThat(roster.survey(now).overdue()).isEqualTo(2);
+        now += 3_600_000;
+        assertThat(Survey.minutes(List.of(roster.survey(now)), now))
+                .allMatch(minute -> minute.turns() == 0 && minute.backlog() == 2);
     }
 
     @Test
