@@ -9,12 +9,12 @@ import dev.dispatch.engine.cluster.Drain;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.quorum.Candidacy;
+import dev.dispatch.engine.quorum.Overview;
 import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterClient;
@@ -121,10 +121,12 @@ final class WorkerEngine
                 MemberConfigCustomizer.class,
                 () -> config -> config.getMemberAttributeConfig()
                         .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
-                        .setAttribute(MemberConfig.HOST, HostName.local())
                         .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
         // Before the member, which needs the rows of the others
         context.registerBean(Candidacy.class, () -> openStore(isTest ? Set.of() : kinds.keySet()));
+        context.registerBean(
+                Overview.class,
+                () -> new Overview(context.getBean(HazelcastInstance.class), instances(), alone(), store, candidacy));
         // A reservation must not wait for a lost backup
         context.registerBean(
                 "rates",
@@ -160,6 +162,10 @@ final class WorkerEngine
     /** Empty without a store, and before the start. */
     Optional<StoreStatus> storeStatus() {
         return store.map(WorkerStore::status);
+    }
+
+    Overview overview() {
+        return context.getBean(Overview.class);
     }
 
     AloneCheck alone() {

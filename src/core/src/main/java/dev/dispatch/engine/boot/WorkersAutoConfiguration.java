@@ -2,6 +2,8 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.MicrometerMeters;
+import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.engine.quorum.Overview;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -15,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringBootVersion;
@@ -26,6 +29,7 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.info.BuildProperties;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
@@ -86,7 +90,19 @@ class WorkersAutoConfiguration {
                 "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
         context.registerBean(Meters.class, () -> hasMicrometer ? MicrometerMeters.of(application) : Meters.NONE);
         context.registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
+        context.registerBean(
+                "description",
+                MemberConfigCustomizer.class,
+                () -> config -> Overview.configure(config, version(application)));
         return new WorkerEngine(context, store == StoreType.APPLICATION ? application : null, test.isTest());
+    }
+
+    /** Spring Boot takes the default of the property from the manifest. */
+    private static @Nullable String version(ConfigurableApplicationContext application) {
+        BuildProperties build =
+                application.getBeanProvider(BuildProperties.class).getIfUnique();
+        return bind(application.getEnvironment(), "spring.application.version", String.class)
+                .orElse(build == null ? null : build.getVersion());
     }
 
     /** Hazelcast logs each connection to a lost member, and more that is expected, with stack traces. */

@@ -46,7 +46,12 @@ class WorkersWebConfiguration {
     @Bean
     RouterFunction<?> dispatchWorkersRoutes(Environment settings, WorkerEngine engine, ApplicationRoutes own) {
         ConsoleRoutes console = new ConsoleRoutes(
-                path(settings), access(settings), traceUrl(settings), engine.kinds(), engine::instances, engine::alone);
+                path(settings),
+                access(settings),
+                traceUrl(settings),
+                engine.kinds(),
+                engine::instances,
+                engine::overview);
         return RouterFunctions.nest(own.negate(), console.routes());
     }
 

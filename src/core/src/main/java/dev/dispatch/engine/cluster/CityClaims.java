@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -98,9 +97,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         }
         new TreeMap<>(hazelcast.getCluster().getLocalMember().getAttributes()).forEach((setting, value) -> {
             String other = older.getAttribute(setting);
-            if (!Set.of(MemberConfig.PROCESS, MemberConfig.KINDS, MemberConfig.HOST)
-                            .contains(setting)
-                    && !value.equals(other)) {
+            if (!MemberConfig.INDIVIDUAL.contains(setting) && !value.equals(other)) {
                 throw new StartRefusedException(Terms.of(
                                 "%s is %s, but %s at the instance at %s; all instances of a cluster must have the same. To change it, stop all instances first")
                         .formatted(setting, value, other, where));

@@ -7,9 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.springframework.web.servlet.function.RequestPredicates.GET;
 import static org.springframework.web.servlet.function.RequestPredicates.path;
 
-import dev.dispatch.engine.cluster.AloneCheck;
 import dev.dispatch.engine.cluster.DrainRefusedException;
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.quorum.Overview;
 import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -46,7 +46,7 @@ public record ConsoleRoutes(
         @Nullable String traceUrl,
         Map<String, KindRunner<?>> kinds,
         Supplier<Instances> instances,
-        Supplier<AloneCheck> alone) {
+        Supplier<Overview> overview) {
     public static final String TRACE_ID = "{traceId}";
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -56,7 +56,7 @@ public record ConsoleRoutes(
         KindsController surveys = new KindsController(all);
         WorkersController workers = new WorkersController(all, instances, traceUrl);
         ActionsController actions = new ActionsController(all);
-        InstancesController members = new InstancesController(instances, alone);
+        InstancesController members = new InstancesController(instances, overview);
         String api = root + "/api/workers";
         String centers = root + "/api/centers";
         String kind = api + "/{kind}";

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -160,7 +161,13 @@ public final class Candidacy implements Directory, MemberConfigCustomizer {
         return others().anyMatch(row -> !row.identity().host().equals(heartbeat.self.host()));
     }
 
-    private Stream<InstanceRow> others() {
+    /** Whether a process is in the latest list of voters that this instance knows. */
+    boolean isVoter(UUID process) {
+        return heartbeat.known().processes().contains(process);
+    }
+
+    /** The rows of the other instances that may be alive, as last read. */
+    Stream<InstanceRow> others() {
         Roll roll = heartbeat.roll();
         return roll == null
                 ? Stream.of()

@@ -90,6 +90,10 @@ public final class Heartbeat {
         known = latest;
     }
 
+    Voters known() {
+        return known;
+    }
+
     void see(Set<UUID> processes) {
         members = processes;
     }

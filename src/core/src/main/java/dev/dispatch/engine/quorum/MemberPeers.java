@@ -4,7 +4,6 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ExecutorConfig;
-import com.hazelcast.core.ExecutionCallback;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import dev.dispatch.engine.cluster.member.CompactType;
@@ -87,39 +86,7 @@ final class MemberPeers implements Peers {
 
     @Override
     public CompletionStage<Stance> ask(UUID id, Stance own) {
-        CompletableFuture<Stance> answer = new CompletableFuture<>();
-        ExecutionCallback<@Nullable Stance> callback = new ExecutionCallback<>() {
-            @Override
-            public void onResponse(@Nullable Stance stance) {
-                if (stance == null) {
-                    onFailure(new IllegalStateException("The instance is still starting"));
-                } else {
-                    answer.complete(stance);
-                }
-            }
-
-            @Override
-            public void onFailure(Throwable failure) {
-                answer.completeExceptionally(failure);
-            }
-        };
-        // The first use of the executor or of a type waits for all members
-        Thread sender = new Thread(
-                () -> {
-                    try {
-                        Member member = cluster.getMembers().stream()
-                                .filter(each -> each.getUuid().equals(id))
-                                .findAny()
-                                .orElseThrow();
-                        hazelcast.getExecutorService(EXECUTOR).submitToMember(new Question(own), member, callback);
-                    } catch (RuntimeException e) {
-                        callback.onFailure(e);
-                    }
-                },
-                "quorum-question");
-        sender.setDaemon(true);
-        sender.start();
-        return answer.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return new Questions(hazelcast, EXECUTOR, TIMEOUT).ask(id, new Question(own));
     }
 
     @Override

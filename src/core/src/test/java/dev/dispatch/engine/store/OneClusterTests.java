@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -43,6 +44,8 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.client.RestClient;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Instances that share a store, or a cluster, but not both. */
 @Tag("cluster")
@@ -145,6 +148,14 @@ class OneClusterTests {
                             () -> assertThat(get.apply(path)).contains("Set dispatch.cluster.discovery=database"));
         }
 
+        JsonNode instances =
+                JsonMapper.shared().readTree(get.apply("/dispatch/api/centers").substring("200 ".length()));
+        assertThat(instances.at("/centers/0/mayAct").booleanValue()).isFalse();
+        assertThat(instances.at("/centers/0/trouble").stringValue()).contains("Set dispatch.cluster.discovery");
+        assertThat(instances.get("others")).singleElement().satisfies(other -> {
+            assertThat(other.get("host").stringValue()).startsWith(HostName.local());
+            assertThat(other.get("mayAct").booleanValue()).isTrue();
+        });
         first.close();
         second.join();
         assertThat(get.apply("/actuator/health/readiness")).startsWith("200");

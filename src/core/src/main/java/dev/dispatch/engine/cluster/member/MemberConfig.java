@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,11 +36,17 @@ public final class MemberConfig {
     /** The attribute that identifies the process of a member; its id changes when it merges back after a split. */
     public static final String PROCESS = "process";
 
-    /** The attribute that lists the kinds of workers of an application. Like {@link #PROCESS}, it can differ between members. */
+    /** The attribute that lists the kinds of workers of an application. */
     public static final String KINDS = "kinds";
 
-    /** The attribute with the host name of an application. Centers have none. */
+    // Attributes that tell people about the instance of an application; centers have none
     public static final String HOST = "host";
+    public static final String STARTED_AT = "startedAt";
+    public static final String VERSION = "version";
+    public static final String DISPATCH_VERSION = "dispatchVersion";
+
+    /** The attributes that can differ between members. */
+    public static final Set<String> INDIVIDUAL = Set.of(PROCESS, KINDS, HOST, STARTED_AT, VERSION, DISPATCH_VERSION);
 
     /** The attribute with the version of the protocol. */
     public static final String PROTOCOL_VERSION = "The protocol of this version";

@@ -1,0 +1,252 @@
+package dev.dispatch.engine.quorum;
+
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ExecutorConfig;
+import com.hazelcast.config.MemberAttributeConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceAware;
+import com.hazelcast.partition.Partition;
+import dev.dispatch.engine.cluster.AloneCheck;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.HostName;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.store.WorkerStore;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells where the instances of an application run, and how they are. Sends nothing until it is read, and never uses the database. The
+ * components of its public records are the fields of the API. Thread-safe.
+ */
+public final class Overview {
+    private static final String EXECUTOR = "overview";
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Logger log = LoggerFactory.getLogger(Overview.class);
+
+    /**
+     * What this instance sees.
+     *
+     * @param warning says if it misses the others, or may not act
+     * @param store where the workers are kept
+     */
+    public record View(
+            List<Insider> centers,
+            @Nullable String warning,
+            @Nullable String store,
+            List<Outsider> others) {}
+
+    /**
+     * An instance of this cluster.
+     *
+     * @param share of the rosters, from 0 to 1
+     * @param answers if false, the components after it are null
+     * @param trouble why it may not act
+     */
+    public record Insider(
+            UUID id,
+            String city,
+            Instance.State state,
+            boolean self,
+            String host,
+            String address,
+            @Nullable String version,
+            @Nullable String dispatchVersion,
+            @Nullable Instant startedAt,
+            double share,
+            boolean answers,
+            @Nullable Boolean mayAct,
+            @Nullable String trouble,
+            @Nullable Lag store) {}
+
+    /** An instance that has a row in the database, but is not in this cluster. Its address is null until it listens. */
+    public record Outsider(String host, @Nullable String address, Instant seenAt, boolean mayAct) {}
+
+    /** A snapshot of a {@link StoreStatus}. */
+    public record Lag(
+            boolean safe,
+            long unsaved,
+            long lagMillis,
+            int rejected,
+            @Nullable String failure) {
+        static Lag of(StoreStatus status) {
+            return new Lag(
+                    status.isSafe(),
+                    status.unsaved(),
+                    status.oldestUnsaved().toMillis(),
+                    status.rejected(),
+                    status.failure());
+        }
+    }
+
+    /** What only an instance itself knows. */
+    private record Answer(
+            @Nullable String trouble, @Nullable Lag store) {}
+
+    private final Cluster cluster;
+    private final Set<Partition> partitions;
+    private final Questions questions;
+    private final Instances instances;
+    private final AloneCheck alone;
+    private final Optional<WorkerStore> store;
+    private final Optional<Candidacy> candidacy;
+
+    /** Answers other instances from now on. */
+    public Overview(
+            HazelcastInstance hazelcast,
+            Instances instances,
+            AloneCheck alone,
+            Optional<WorkerStore> store,
+            Optional<Candidacy> candidacy) {
+        this.cluster = hazelcast.getCluster();
+        this.partitions = hazelcast.getPartitionService().getPartitions();
+        this.questions = new Questions(hazelcast, EXECUTOR, PATIENCE);
+        this.instances = instances;
+        this.alone = alone;
+        this.store = store;
+        this.candidacy = candidacy;
+        hazelcast.getUserContext().put(EXECUTOR, this);
+    }
+
+    /** Adds the protocol, and what does not change while this instance runs. {@code version} is that of the application. */
+    public static void configure(Config config, @Nullable String version) {
+        MemberAttributeConfig attributes = config.getMemberAttributeConfig()
+                .setAttribute(MemberConfig.HOST, HostName.local())
+                .setAttribute(
+                        MemberConfig.STARTED_AT,
+                        Instant.now().truncatedTo(ChronoUnit.MILLIS).toString());
+        Optional.ofNullable(version).ifPresent(known -> attributes.setAttribute(MemberConfig.VERSION, known));
+        Optional.ofNullable(Overview.class.getPackage().getImplementationVersion())
+                .ifPresent(known -> attributes.setAttribute(MemberConfig.DISPATCH_VERSION, known));
+        config.addExecutorConfig(new ExecutorConfig(EXECUTOR, 1).setStatisticsEnabled(false));
+        CompactType.register(
+                config,
+                List.of(
+                        new CompactType<>(
+                                "dispatch.overview-question",
+                                new Question(),
+                                in -> new Question(),
+                                (out, question) -> {}),
+                        recordType("dispatch.overview-answer", Answer.class),
+                        recordType("dispatch.store-lag", Lag.class)));
+    }
+
+    /** Asks all instances at once, and waits a second at most. */
+    public View read() {
+        Map<Member, CompletableFuture<Optional<Answer>>> answers = new LinkedHashMap<>();
+        cluster.getMembers().forEach(member -> answers.put(member, ask(member)));
+        List<Insider> insiders = new ArrayList<>();
+        answers.forEach((member, answer) -> instances
+                .find(member.getUuid())
+                .ifPresent(instance -> insiders.add(insider(instance, member, answer.join()))));
+        Mandate mandate = instances.mandate();
+        return new View(
+                insiders,
+                mandate.isDenied() ? mandate.reason() : alone.warning(),
+                store.map(WorkerStore::place).orElse(null),
+                candidacy.stream()
+                        .flatMap(own -> own.others()
+                                .filter(row -> !instances.processes().contains(row.process()))
+                                // Only one side may act, also before the database has recorded the loss of the other
+                                .map(row -> outsider(row, !mandate.isGranted() && own.isVoter(row.process()))))
+                        .toList());
+    }
+
+    private CompletableFuture<Optional<Answer>> ask(Member member) {
+        if (member.localMember()) {
+            return CompletableFuture.completedFuture(Optional.of(answer()));
+        }
+        return questions
+                .ask(member.getUuid(), new Question())
+                .thenApply(Optional::of)
+                .exceptionally(failure -> {
+                    log.debug("{} did not answer", member, failure);
+                    return Optional.empty();
+                });
+    }
+
+    private Answer answer() {
+        Mandate mandate = instances.mandate();
+        String trouble = switch (mandate.state()) {
+            case DENIED -> mandate.reason();
+            case PENDING -> "The instances are deciding which of them may act";
+            case GRANTED -> instances.areEnough() ? null : instances.shortage();
+        };
+        return new Answer(trouble, store.map(WorkerStore::status).map(Lag::of).orElse(null));
+    }
+
+    private Insider insider(Instance instance, Member member, Optional<Answer> answer) {
+        String startedAt = member.getAttribute(MemberConfig.STARTED_AT);
+        double owned = partitions.stream()
+                .map(Partition::getOwner)
+                .filter(member::equals)
+                .count();
+        return new Insider(
+                instance.id(),
+                instance.city(),
+                instance.state(),
+                instance.self(),
+                HostName.of(member),
+                text(member.getSocketAddress()),
+                member.getAttribute(MemberConfig.VERSION),
+                member.getAttribute(MemberConfig.DISPATCH_VERSION),
+                startedAt == null ? null : Instant.parse(startedAt),
+                owned / partitions.size(),
+                answer.isPresent(),
+                answer.map(given -> given.trouble() == null).orElse(null),
+                answer.map(Answer::trouble).orElse(null),
+                answer.map(Answer::store).orElse(null));
+    }
+
+    private static Outsider outsider(InstanceRow row, boolean mayAct) {
+        String host = row.identity().host();
+        InetSocketAddress address = row.address();
+        return new Outsider(
+                address == null ? host : HostName.of(host, address.getPort()),
+                address == null ? null : text(address),
+                Instant.ofEpochMilli(row.seenAt()),
+                mayAct);
+    }
+
+    private static String text(InetSocketAddress address) {
+        String ip = address.getAddress().getHostAddress();
+        return (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + address.getPort();
+    }
+
+    /** Runs at the member that is asked. */
+    private static final class Question implements Callable<@Nullable Answer>, HazelcastInstanceAware {
+        private @Nullable Overview overview;
+
+        @Override
+        public void setHazelcastInstance(HazelcastInstance hazelcast) {
+            overview = (Overview) hazelcast.getUserContext().get(EXECUTOR);
+        }
+
+        @Override
+        public @Nullable Answer call() {
+            return overview == null ? null : overview.answer();
+        }
+    }
+}
