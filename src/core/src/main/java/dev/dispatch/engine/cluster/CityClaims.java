@@ -3,6 +3,7 @@ package dev.dispatch.engine.cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.member.MemberConfig;
@@ -15,6 +16,7 @@ import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -27,6 +29,12 @@ import org.springframework.stereotype.Component;
 @Component
 public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties) {
     static final String MAP = "cities";
+
+    /**
+     * By the id of a member, the version of the list of members that it had when it claimed. Not part of the claim: an older instance would
+     * drop the field, and then fail to replace the claim forever.
+     */
+    static final String VERSIONS = "claim-versions";
 
     private static final String SEAL = "seal";
 
@@ -42,7 +50,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     public record Claim(UUID member, String where, String seal) {}
 
     /**
-     * Creates this instance with a city, and checks its settings. An instance that starts at the same time may not know this one yet, and
+     * Creates this instance with a city, and checks its settings. An instance of an older version that starts at the same time may
      * take over its claim. Unless the city is configured, this one then claims the next.
      */
     LocalInstance admit(Function<String, LocalInstance> instance) {
@@ -133,7 +141,12 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
                             "dispatch.city %s is taken by the instance at %s; choose another, or leave it unset for the next free one")
                     .formatted(
                             city,
-                            member(holder).map(member -> where(member, holder)).orElse(holder.where())));
+                            member(holder)
+                                    .map(member -> where(member, holder))
+                                    .orElse(
+                                            holder.where().isEmpty()
+                                                    ? "an address that is not known yet"
+                                                    : holder.where())));
         }
     }
 
@@ -149,18 +162,37 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     }
 
     private @Nullable Claim claim(String city, Claim mine) {
+        versions().set(mine.member(), memberListVersion()); // before others can see the claim
         while (true) {
             Claim holder = cities().putIfAbsent(city, mine);
             if (holder == null || holder.equals(mine)) {
                 return null;
             }
-            if (member(holder).isPresent() && !holder.member().equals(mine.member())) {
+            boolean isOwn = holder.member().equals(mine.member());
+            if (!isOwn && mayLive(holder)) {
                 return holder;
             }
             if (cities().replace(city, holder, mine)) {
+                if (!isOwn) {
+                    versions().delete(holder.member());
+                }
                 return null;
             }
         }
+    }
+
+    /** A member that this one does not know may have joined a moment ago. It is gone only if our list of members is as new as its own. */
+    private boolean mayLive(Claim claim) {
+        int theirs = Objects.requireNonNullElse(versions().get(claim.member()), 0); // older instances write none
+        return memberListVersion() < theirs || member(claim).isPresent(); // in this order, as the list can change
+    }
+
+    private int memberListVersion() {
+        return ((ClusterServiceImpl) hazelcast.getCluster()).getMemberListVersion();
+    }
+
+    private IMap<UUID, Integer> versions() {
+        return hazelcast.getMap(VERSIONS);
     }
 
     private Optional<Member> member(Claim claim) {

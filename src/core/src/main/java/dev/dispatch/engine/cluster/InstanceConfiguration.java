@@ -4,7 +4,9 @@ import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
 import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.spi.merge.DiscardMergePolicy;
 import dev.dispatch.engine.cluster.CityClaims.Claim;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
@@ -24,6 +26,10 @@ class InstanceConfiguration {
         return config -> {
             // Claims are few and must survive: they get the maximum number of backups
             config.addMapConfig(new MapConfig(CityClaims.MAP).setBackupCount(MAX_BACKUPS));
+            // The two sides of a split count their versions apart
+            config.addMapConfig(new MapConfig(CityClaims.VERSIONS)
+                    .setBackupCount(MAX_BACKUPS)
+                    .setMergePolicyConfig(new MergePolicyConfig().setPolicy(DiscardMergePolicy.class.getName())));
             config.addMapConfig(new MapConfig(Instances.SHUTDOWNS)
                     .setBackupCount(MAX_BACKUPS)
                     .setTimeToLiveSeconds((int) Instances.RETENTION.toSeconds()));

@@ -1,13 +1,17 @@
 package dev.dispatch.engine.cluster;
 
+import static com.hazelcast.test.PacketFiltersUtil.dropOperationsBetween;
+import static com.hazelcast.test.PacketFiltersUtil.resetPacketFiltersFrom;
 import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.mockito.Mockito.mock;
 
 import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.cluster.impl.ClusterDataSerializerHook;
 import dev.dispatch.engine.cluster.CityClaims.Claim;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -59,6 +63,38 @@ class CityClaimsTests {
         });
 
         assertThat(self.city()).isEqualTo("Metropolis");
+    }
+
+    /** Hazelcast ignores a list of members that overtakes the end of a member's own join. */
+    @Test
+    void instanceThatDoesNotKnowANewerOneYetLeavesItsCityAlone() {
+        HazelcastInstance oldest = factory.newHazelcastInstance(config());
+        claims(oldest).claim();
+        HazelcastInstance unaware = factory.newHazelcastInstance(config().setLiteMember(true));
+        dropOperationsBetween(
+                oldest, unaware, ClusterDataSerializerHook.F_ID, List.of(ClusterDataSerializerHook.MEMBER_INFO_UPDATE));
+        HazelcastInstance newest = factory.newHazelcastInstance(config().setLiteMember(true));
+
+        assertThat(claims(newest).claim()).isEqualTo("Metropolis");
+        assertThat(claims(unaware).claim()).isEqualTo("Capitol");
+
+        assertThat(unaware.getCluster().getMembers()).hasSize(2);
+        resetPacketFiltersFrom(oldest);
+    }
+
+    @Test
+    void cityOfAnInstanceThatLeftBeforeTheStartIsFree() {
+        HazelcastInstance oldest = factory.newHazelcastInstance(config());
+        claims(oldest).claim();
+        HazelcastInstance gone = factory.newHazelcastInstance(config().setLiteMember(true));
+        assertThat(claims(gone).claim()).isEqualTo("Metropolis");
+        gone.shutdown();
+        await().until(() -> oldest.getCluster().getMembers().size() == 1);
+
+        assertThat(claims(factory.newHazelcastInstance(config().setLiteMember(true)))
+                        .claim())
+                .isEqualTo("Metropolis");
+        assertThat(oldest.getMap(CityClaims.VERSIONS).size()).isEqualTo(2);
     }
 
     @Test
