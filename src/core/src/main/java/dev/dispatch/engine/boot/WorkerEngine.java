@@ -75,6 +75,9 @@ final class WorkerEngine
     /** How long running turns may take when the application stops, unless it has set a timeout for that. */
     private static final Duration DRAIN = Duration.ofSeconds(10);
 
+    /** How long a stopping instance takes turns while its rosters move away. */
+    private static final Duration MOVE = Duration.ofSeconds(3);
+
     /** Turns get this time to end after they are interrupted. */
     private static final Duration INTERRUPTION = Duration.ofSeconds(2);
 
@@ -361,23 +364,43 @@ final class WorkerEngine
         String setting = "spring.lifecycle.timeout-per-shutdown-phase";
         Duration timeout = WorkersAutoConfiguration.bind(context.getEnvironment(), setting, Duration.class)
                 .orElse(DRAIN);
-        // Too few instances accept no result, so the turns would be repeated anyway
-        if (!context.getBean(Drain.class).drainWhile(() -> awaitDrained(timeout, instances()::areEnough))) {
+
+        Drain drain = context.getBean(Drain.class);
+        if (!drain.drainWhile(() -> awaitTurnsEnded(timeout, drain))) {
             log.warn("Interrupting any turns that still run; {} gives them up to {} s", setting, timeout.toSeconds());
             kinds.values().forEach(KindRunner::interruptTurns);
-            if (!awaitDrained(INTERRUPTION, () -> true)) {
+            if (!await(this::haveTurnsEnded, INTERRUPTION, () -> true)) {
                 log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
             }
         }
-        context.getBean(Drain.class).handOver(); // while this instance still votes
+        drain.handOver(); // while this instance still votes
         stopKinds();
         context.close();
     }
 
-    private boolean awaitDrained(Duration patience, BooleanSupplier isUseful) {
+    /** Rosters move one after the other. Those that are still here get their turns, which would else be late by the time of all moves. */
+    private boolean awaitTurnsEnded(Duration timeout, Drain drain) {
+        // Too few instances accept no result, so the turns would be repeated anyway
+        BooleanSupplier isUseful = instances()::areEnough;
+        if (!await(() -> haveTurnsEnded() || drain.isMoving(), timeout, isUseful)) {
+            return false;
+        }
+        if (!haveTurnsEnded()) {
+            kinds.values().forEach(KindRunner::resumeTurns);
+            await(() -> !drain.isMoving(), MOVE, isUseful);
+            kinds.values().forEach(KindRunner::endTurns);
+        }
+        return await(this::haveTurnsEnded, timeout, isUseful);
+    }
+
+    private boolean haveTurnsEnded() {
+        return kinds.values().stream().allMatch(KindRunner::haveTurnsEnded);
+    }
+
+    private boolean await(BooleanSupplier condition, Duration patience, BooleanSupplier isUseful) {
         LifecycleService member = context.getBean(HazelcastInstance.class).getLifecycleService();
         long start = System.nanoTime();
-        while (!kinds.values().stream().allMatch(KindRunner::haveTurnsEnded)) {
+        while (!condition.getAsBoolean()) {
             if (!member.isRunning() || !isUseful.getAsBoolean() || System.nanoTime() - start > patience.toNanos()) {
                 return false;
             }

@@ -96,6 +96,13 @@ public class Drain implements DisposableBean {
         }
     }
 
+    /** Whether rosters are moving away from this instance. */
+    public boolean isMoving() {
+        return instances.self().state() == State.DRAINING
+                && hazelcast.getLifecycleService().isRunning()
+                && holdsData();
+    }
+
     private void request() {
         instances
                 .find(instances.self().id())

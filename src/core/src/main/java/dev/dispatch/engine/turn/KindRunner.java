@@ -250,6 +250,11 @@ public final class KindRunner<S> {
         loop().ifPresent(TurnLoop::endTurns);
     }
 
+    /** Takes back {@link #endTurns}. */
+    public void resumeTurns() {
+        loop().ifPresent(TurnLoop::resumeTurns);
+    }
+
     public void interruptTurns() {
         loop().ifPresent(TurnLoop::interruptTurns);
     }

@@ -155,6 +155,14 @@ final class TurnLoop<S> {
         });
     }
 
+    /** Takes back {@link #endTurns}. */
+    void resumeTurns() {
+        tell(() -> {
+            isEnding = false;
+            haveTurnsEnded = false;
+        });
+    }
+
     private void cancelWaiting() {
         rosters.values().forEach(RosterLink::cancelWaiting);
         if (rate != null) {
