@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -81,8 +80,8 @@ public final class WorkerRoster extends Roster {
     /** The rows of the outbox that are applied and may not be deleted yet, each with the position after its effect. */
     private final Map<Receipt, Long> receipts = new LinkedHashMap<>();
 
-    /** The names that had rows in the outbox at the load, until the first home or the first of those rows. */
-    private final Set<String> awaited = new TreeSet<>();
+    /** The rows that the outbox had at the load. Only {@link #refreshed} needs them, so the first home drops them. */
+    private final List<Receipt> awaited = new ArrayList<>();
 
     /** As the latest {@link Request} said. */
     private boolean isOutnumbered;
@@ -148,7 +147,7 @@ public final class WorkerRoster extends Roster {
             long[] exchanges,
             Receipt[] receipts,
             long[] positions,
-            String[] awaited,
+            List<Receipt> awaited,
             boolean isOutnumbered,
             boolean isMerged,
             long[] terms,
@@ -183,7 +182,7 @@ public final class WorkerRoster extends Roster {
         restored.load(snapshot);
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
-        restored.awaited.addAll(List.of(extras.awaited()));
+        restored.awaited.addAll(extras.awaited());
         restored.lineage = new Lineage(extras.terms(), extras.isStale());
         extras.ends().forEach(restored.ends::add);
         restored.activity = new Activity(extras.activity());
@@ -216,7 +215,7 @@ public final class WorkerRoster extends Roster {
                 exchanges.values().stream().mapToLong(Long::longValue).toArray(),
                 receipts.keySet().toArray(Receipt[]::new),
                 receipts.values().stream().mapToLong(Long::longValue).toArray(),
-                awaited.toArray(String[]::new),
+                List.copyOf(awaited),
                 isOutnumbered,
                 isMerged,
                 lineage.terms(),
@@ -285,7 +284,8 @@ public final class WorkerRoster extends Roster {
     public Roster refreshed(Roster loaded) {
         WorkerRoster stored = (WorkerRoster) loaded;
         WorkerRoster merged = stored.plus(newsFor(stored), false);
-        stored.awaited.forEach(merged::awaitOutbox); // also if the stale copy has the later state
+        // The stale copy may have the later state. The next save deletes the rows that it has applied
+        stored.awaited.stream().filter(row -> !merged.receipts.containsKey(row)).forEach(merged::awaitOutbox);
         return merged;
     }
 
@@ -401,15 +401,15 @@ public final class WorkerRoster extends Roster {
             changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
             receipts.put(row, changes.end());
         }
-        awaited.remove(row.name());
+
         hold(row.name(), isDone && !isFollowed ? 0 : now + OUTBOX_MILLIS);
         return isDone;
     }
 
     /** Holds the turn of a loaded worker until its rows of the outbox are applied, which may end it. */
-    public void awaitOutbox(String name) {
-        awaited.add(name);
-        hold(name, UNTIL_FIRST_HOME);
+    public void awaitOutbox(Receipt row) {
+        awaited.add(row);
+        hold(row.name(), UNTIL_FIRST_HOME);
     }
 
     /** The wait for the outbox begins when turns could: the cluster may have had too few instances since the load. */

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import java.util.ArrayList;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -12,7 +13,6 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -168,14 +168,14 @@ public final class Outbox {
         return jdbc;
     }
 
-    /** The names that have rows, by roster. */
-    static Map<RosterId, Set<String>> names(JdbcTemplate jdbc) {
-        Map<RosterId, Set<String>> names = new HashMap<>();
-        jdbc.query("SELECT kind, roster, name FROM dispatch_outbox", row -> {
-            names.computeIfAbsent(new RosterId(row.getString(1), row.getInt(2)), id -> new HashSet<>())
-                    .add(row.getString(3));
+    /** All rows, by roster. */
+    static Map<RosterId, List<Receipt>> pending(JdbcTemplate jdbc) {
+        Map<RosterId, List<Receipt>> rows = new HashMap<>();
+        jdbc.query("SELECT kind, roster, name, id, created_at FROM dispatch_outbox", row -> {
+            rows.computeIfAbsent(new RosterId(row.getString(1), row.getInt(2)), id -> new ArrayList<>())
+                    .add(new Receipt(row.getString(3), row.getLong(4), row.getLong(5)));
         });
-        return names;
+        return rows;
     }
 
     private static Committed read(ResultSet row) throws SQLException {

@@ -341,7 +341,7 @@ class WorkerTable extends Database implements StoreTable {
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
         long term = requireHeld().term();
-        Map<RosterId, Set<String>> outbox = query(Outbox::names);
+        Map<RosterId, List<Receipt>> outbox = query(Outbox::pending);
         NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>();
         rosters.forEach(id -> rest.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
         rest.values().forEach(roster -> roster.enter(term));
@@ -363,8 +363,7 @@ class WorkerTable extends Database implements StoreTable {
             Map<RosterId, WorkerRoster> complete = last != null
                     ? rest.headMap(last.roster())
                     : dialect().pagesByKind() ? rest.headMap(new RosterId(kind, Integer.MAX_VALUE)) : rest;
-            complete.forEach(
-                    (id, roster) -> outbox.getOrDefault(id, Set.of()).forEach(name -> roster.awaitOutbox(name)));
+            complete.forEach((id, roster) -> outbox.getOrDefault(id, List.of()).forEach(roster::awaitOutbox));
             var unused = receiver.applyAsInt(new TreeMap<>(complete));
             complete.clear();
         }

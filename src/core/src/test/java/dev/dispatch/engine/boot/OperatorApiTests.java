@@ -184,7 +184,9 @@ class OperatorApiTests {
         assertThat(attempt.get("message").stringValue()).contains("Could not send Ada", "refused");
         assertThat(get(API + "/centers").get("centers").findValuesAsString("host"))
                 .contains(attempt.get("host").stringValue(), ada.get("host").stringValue());
-        assertThat(attempt.get("traceUrl").stringValue()).matches("https://traces.example.com/[0-9a-f]{32}");
+        assertThat(attempt.get("traceUrl").stringValue())
+                
+                .matches("https://traces.example.com/[0-9a-f]{32}");
     }
 
     @Test

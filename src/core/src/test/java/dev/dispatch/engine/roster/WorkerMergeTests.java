@@ -159,13 +159,19 @@ class WorkerMergeTests {
         WorkerRoster stale = steered(loadedIn(1), Steering.RUN, NOW + 1);
         WorkerRoster empty = WorkerRoster.stored(200);
         empty.enter(2);
-        empty.awaitOutbox("Ada");
+        empty.awaitOutbox(new Receipt("Ada", 1, 1));
 
         Roster refreshed = stale.refreshed(copy(empty));
 
         assertThat(stale.nextDueAt()).isLessThanOrEqualTo(NOW + 1);
         assertThat(ada(refreshed)).isEqualTo("running");
         assertThat(refreshed.nextDueAt()).isGreaterThan(NOW + 60_000);
+
+        assertThat(stale.apply(new Receipt("Ada", 1, 1), 100, () -> true, false, NOW))
+                .isTrue();
+        assertThat(stale.refreshed(copy(empty)).nextDueAt())
+                .as("with the row applied")
+                .isLessThanOrEqualTo(NOW + 1);
     }
 
     @Test

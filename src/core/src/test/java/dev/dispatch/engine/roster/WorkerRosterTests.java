@@ -255,7 +255,7 @@ class WorkerRosterTests {
     void loadedWorkerWaitsForItsLastRowOfTheOutboxHoweverLateTurnsBegin() {
         roster = WorkerRoster.stored(0);
         enlist("Ada");
-        roster.awaitOutbox("Ada");
+        roster.awaitOutbox(new Receipt("Ada", 1, 1));
         now += 3_600_000;
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
