@@ -80,6 +80,11 @@ public abstract class Dialect {
         return false;
     }
 
+    /** Orders the ended workers of one kind by their index. With {@code kind} in this list, MariaDB would sort all of them. */
+    String latestEndFirst() {
+        return " ORDER BY ended_at DESC, name DESC";
+    }
+
     /** Deletes at most so many rows that meet a condition. */
     abstract String delete(Upsert table, String condition, int rows);
 

@@ -49,6 +49,12 @@ final class H2Dialect extends Dialect {
         return true;
     }
 
+    /** H2 takes an order from an index only if both begin with the same column. */
+    @Override
+    String latestEndFirst() {
+        return " ORDER BY kind DESC, ended_at DESC, name DESC";
+    }
+
     @Override
     String delete(Upsert table, String condition, int rows) {
         return "DELETE FROM " + table.table() + " WHERE " + condition + limit(rows);

@@ -180,7 +180,7 @@ public final class WorkerStore {
     public Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
         return isImpossible(search)
                 ? new Roster.Slice(0, 0, List.of())
-                : lookUp(() -> new EndedWorkers(reader).list(kind, search, since, page, size));
+                : lookUp(() -> new EndedRows(reader).list(kind, search, since, page, size));
     }
 
     /** Whether no name contains this text, which a database may refuse. */

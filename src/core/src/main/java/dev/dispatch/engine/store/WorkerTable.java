@@ -63,7 +63,7 @@ class WorkerTable extends Database implements StoreTable {
 
     private final String cluster;
 
-    private final EndedWorkers ended = new EndedWorkers(this);
+    private final EndedRows ended = new EndedRows(this);
 
     /** The kinds of this application, until the table has been checked for others. */
     private @Nullable Set<String> expected;
@@ -224,7 +224,7 @@ class WorkerTable extends Database implements StoreTable {
     /** Has {@link #maintain} keep the ended workers of each kind for its time, and warn once of the workers of other kinds. */
     void expect(Map<String, Duration> keepEnded) {
         expected = keepEnded.keySet();
-        ended.keep(keepEnded, EndedWorkers.MAX_KEPT);
+        ended.keep(keepEnded, EndedRows.MAX_KEPT);
     }
 
     @Override

@@ -392,7 +392,7 @@ class WorkerTableTests {
                 ended("Third", NOW - 3 * DAY),
                 ended("Fourth", NOW - 4 * DAY),
                 worker("Ada", 1, "1", null, 0));
-        EndedWorkers ends = new EndedWorkers(table);
+        EndedRows ends = new EndedRows(table);
         ends.keep(Map.of("sites", Duration.ofDays(7)), 3);
 
         ends.deleteOld(Set.of(SITES), NOW);

@@ -16,7 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Lists the rows of finished and terminated workers, and deletes old ones. Each can throw a {@link StoreException}. Not thread-safe. */
-final class EndedWorkers {
+final class EndedRows {
     /** Of a kind, unless more have ended within {@link StoreTable#ENDS_MILLIS}. */
     static final int MAX_KEPT = 1_000_000;
 
@@ -26,7 +26,6 @@ final class EndedWorkers {
     private static final int MAX_DELETED = 50_000;
 
     private static final long CLEANUP_MILLIS = 600_000;
-    private static final String LATEST_FIRST = " ORDER BY kind DESC, ended_at DESC, name DESC";
 
     private record End(long at, String name) {}
 
@@ -38,7 +37,7 @@ final class EndedWorkers {
     /** While a cleanup lasts, it deletes the rows of each kind that ended before this time. */
     private final Map<String, Long> cutOffs = new TreeMap<>();
 
-    EndedWorkers(Database table) {
+    EndedRows(Database table) {
         this.table = table;
     }
 
@@ -47,7 +46,7 @@ final class EndedWorkers {
         List<Object> values = new ArrayList<>(List.of(kind, since));
         String names = "SELECT ended_at, name FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"
                 + (search.isEmpty() ? "" : " AND " + nameContains(search, values))
-                + LATEST_FIRST
+                + table.dialect().latestEndFirst()
                 + table.dialect().limit(MAX_COUNTED);
         return table.query(jdbc -> {
             // The count and the page share one search, which may read the whole index
@@ -72,7 +71,7 @@ final class EndedWorkers {
             values.add(Character.toString(fold(letter)));
         }
         String part = search.codePoints()
-                .map(EndedWorkers::fold)
+                .map(EndedRows::fold)
                 .mapToObj(Character::toString)
                 .collect(Collectors.joining());
         values.add("%" + part.replaceAll("[%_!]", "!$0") + "%");
@@ -83,10 +82,10 @@ final class EndedWorkers {
         return Character.toLowerCase(Character.toUpperCase(letter));
     }
 
-    private static List<WorkerSnapshot> read(JdbcTemplate jdbc, String kind, List<End> latestFirst) {
+    private List<WorkerSnapshot> read(JdbcTemplate jdbc, String kind, List<End> latestFirst) {
         return JdbcClient.create(jdbc)
                 .sql(UPSERT.select() + "WHERE kind = :kind AND ended_at BETWEEN :first AND :last AND name IN (:names)"
-                        + LATEST_FIRST)
+                        + table.dialect().latestEndFirst())
                 .param("kind", kind)
                 .param("first", latestFirst.get(latestFirst.size() - 1).at())
                 .param("last", latestFirst.get(0).at())
@@ -125,7 +124,7 @@ final class EndedWorkers {
     private long cutOff(JdbcTemplate jdbc, String kind, long now) {
         long since = now - keptFor.getOrDefault(kind, Duration.ZERO).toMillis();
         String earliestKept = "SELECT ended_at FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"
-                + LATEST_FIRST
+                + table.dialect().latestEndFirst()
                 + table.dialect().limit(1, maxKept - 1);
         long cutOff = jdbc.queryForList(earliestKept, Long.class, kind, since).stream()
                 .findFirst()
