@@ -5,6 +5,7 @@ export const base = new URL("../../", import.meta.url);
 
 const TIMEOUT_MILLIS = 15_000;
 const csrf = document.querySelector("meta[name=csrf]");
+const cache = new Map();
 let clockOffset = 0;
 
 /** The time at the instance: a wrong clock in the browser must not make workers look late. */
@@ -25,7 +26,26 @@ export function pathOf(kind, name) {
   return `${path}/${/^\.{1,2}$|[/\\;%?#]/.test(name) ? "?name=" : ""}${encodeURIComponent(name)}`;
 }
 
-export const get = (path) => call(path, {});
+/** The address of the page of a kind, with the parameters that are set. */
+export const kindUrl = (kind, parameters = {}) => new URL(pathOf(kind) + queryOf(parameters), base);
+
+export const workerUrl = (kind, name) => new URL(pathOf(kind, name), base);
+
+export function queryOf(parameters) {
+  const query = String(new URLSearchParams(Object.entries(parameters).filter(([, value]) => value)));
+  return query && `?${query}`;
+}
+
+/** Reuses an answer for the given time, or until the next change. */
+export async function get(path, keepMillis = 0) {
+  for (const [key, { until }] of cache) if (until <= performance.now()) cache.delete(key);
+  if (!cache.has(path)) {
+    const entry = { until: Infinity, answer: call(path, {}) };
+    entry.answer.then(() => (entry.until = performance.now() + keepMillis), () => (entry.until = 0));
+    cache.set(path, entry);
+  }
+  return cache.get(path).answer;
+}
 
 export async function post(path, body) {
   const send = (token) => call(path, {
@@ -39,7 +59,9 @@ export async function post(path, body) {
     // With csrf.spa(), Spring Security expects the token of its cookie in the header
     const cookie = document.cookie.match(/(?:^|; )XSRF-TOKEN=([^;]+)/)?.[1];
     if (problem.status !== 403 || !cookie || !csrf.content) throw problem;
-    return send(cookie);
+    return await send(cookie);
+  } finally {
+    cache.clear();
   }
 }
 
@@ -63,7 +85,7 @@ async function call(path, options) {
   // The header counts whole seconds, so a small offset means nothing
   const offset = Date.parse(answer.headers.get("Date")) + 500 - Date.now();
   clockOffset = Math.abs(offset) > 2_000 ? offset : 0;
-  const body = parse(text);
+  const body = parse(text, path.startsWith("workers/"));
   if ((answer.ok && body) || answer.status === 202) return body;
   const fallback = answer.status === 403
     ? "The application denies this. Reload the page if your login has changed"
@@ -71,12 +93,12 @@ async function call(path, options) {
   throw new Problem(answer.status, String(body?.detail ?? fallback).replace(/\.?$/, "."));
 }
 
-function parse(text) {
+function parse(text, hasStates) {
   // A state can hold numbers with more digits than JavaScript has
   const exact = (key, value, context) =>
     typeof value === "number" && JSON.rawJSON && String(value) !== context.source ? JSON.rawJSON(context.source) : value;
   try {
-    return JSON.parse(text, exact);
+    return JSON.parse(text, hasStates ? exact : undefined);
   } catch {
     return undefined;
   }

@@ -2,6 +2,8 @@
 
 export const $ = (selector, parent = document) => parent.querySelector(selector);
 
+export const $$ = (selector, parent = document) => [...parent.querySelectorAll(selector)];
+
 export function write(element, text, tone) {
   if (element.textContent !== text) element.textContent = text;
   for (const each of ["success", "warning", "failure"]) element.classList.toggle(each, each === tone);
@@ -14,11 +16,13 @@ export function enable(button, enabled) {
 
 export const isEnabled = (button) => button.getAttribute("aria-disabled") !== "true";
 
-/** Shows one child for each item, and reuses the children by the items' names. */
-export function reconcile(parent, items, create, update) {
+const copyOfTemplate = (parent) => parent.nextElementSibling.content.firstElementChild.cloneNode(true);
+
+/** Shows one child for each item, and reuses the children by the items' names. By default, a new one copies the template after the parent. */
+export function reconcile(parent, items, update, create = copyOfTemplate) {
   const known = new Map([...parent.children].map((child) => [child.dataset.name, child]));
   const children = items.map((item) => {
-    const child = known.get(item.name) ?? create(item);
+    const child = known.get(item.name) ?? create(parent);
     known.delete(item.name);
     child.dataset.name = item.name;
     update(child, item);

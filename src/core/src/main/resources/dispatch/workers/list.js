@@ -1,49 +1,63 @@
-// The page of a kind
-import { base, get, pathOf } from "./api.js";
-import { $, enable, isEnabled, reconcile, write } from "./dom.js";
-import { count, nextTurn, number, summary } from "./texts.js";
+// The workers of a kind, living or ended: filters, search, order, pages and selection
+import { report, showActions } from "./actions.js";
+import { get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
+import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
+import { TONES, capital, count, nextTurn, number, past, retention, summary } from "./texts.js";
 
-const DEFAULTS = { search: "", sort: "health,asc", page: "0", size: "50" };
+const DEFAULTS = { status: "", cause: "", search: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
 /** The most names that one call takes. */
 const MAX_NAMES = 500;
+/** The API counts no more ended workers. */
+const MAX_ENDED = 10_000;
+/** A list of ended workers is a query of the application's database, so it is refreshed less often. */
+const ENDED_MILLIS = 15_000;
 
-/** The search, order and page, which the URL keeps. */
+/** The filter, order and page, which the URL keeps. */
 function view() {
   const query = new URLSearchParams(location.search);
   return Object.fromEntries(Object.entries(DEFAULTS).map(([name, value]) => [name, query.get(name) ?? value]));
 }
 
-export function listPage(kindName, { refresh, showActions }) {
+export function workerList(kindName, refresh) {
   const selected = new Set();
-  // Actions apply to the search whose result is on the page, not to one that is still being typed
-  let shown = { search: "", total: 0, page: 0 };
+  // Actions apply to the filter whose result is on the page, not to one that is still being typed or loaded
+  let shown = {};
   let debounce;
+  let reveals = Boolean(view().status);
+
+  const urlWith = (change) =>
+    kindUrl(kindName, Object.fromEntries(Object.entries({ ...view(), ...change }).filter(([name, value]) => `${value}` !== DEFAULTS[name])));
 
   function go(change, method = "pushState") {
-    const url = new URL(location);
-    url.search = new URLSearchParams(Object.entries({ ...view(), ...change }).filter(([name, value]) => `${value}` !== DEFAULTS[name]));
-    history[method](null, "", url);
+    history[method](null, "", urlWith(change));
     refresh();
   }
 
-  function show(kind, { search, sort }, { content, page }) {
+  async function load({ status, cause, search, sort, page, size }) {
+    const path = pathOf(kindName);
+    if (status !== "ended") {
+      const living = await get(path + queryOf({ status, cause, search, sort, page, size }));
+      if (living.page.totalElements || !search.trim() || status || cause) return living;
+    }
+    return { ...(await get(path + queryOf({ status: "ended", search, page, size }), ENDED_MILLIS)), ended: true };
+  }
+
+  function show(kind, { status, cause, search, sort }, { content, page, ended }) {
     const lastPage = Math.max(0, page.totalPages - 1);
     if (page.number > lastPage) return go({ page: lastPage }, "replaceState");
-    if (search.trim() !== shown.search) selected.clear();
-    shown = { search: search.trim(), total: page.totalElements, page: page.number };
-    for (const id of ["#counts", "#tools", "#list"]) $(id).hidden = false;
-    write($("#count-workers"), number(kind.workers));
-    write($("#count-failing"), number(kind.failing), kind.failing && "failure");
-    write($("#count-paused"), number(kind.paused), kind.paused && "warning");
-    write($("#matching"), count(shown.total, shown.search ? "matching worker" : "worker"));
-    const empty = shown.search ? `No name contains “${shown.search}”.` : "No workers yet. They appear here when the application enlists them.";
-    write($("#empty"), shown.total ? "" : empty);
-    $("table").hidden = !shown.total;
-    reconcile($("tbody"), content, createRow, (row, worker) => updateRow(row, worker, kind));
+    const filter = { status, cause, search: search.trim() };
+    if (JSON.stringify(filter) !== JSON.stringify(shown.filter)) selected.clear();
+    shown = { kind, filter, ended, total: page.totalElements, page: page.number };
+    $("#list").hidden = false;
+    showFilter();
+    $("#living").hidden = ended || !shown.total;
+    $("#ended").hidden = !ended || !shown.total;
+    reconcile($("#living tbody"), ended ? [] : content, updateLiving);
+    reconcile($("#ended tbody"), ended ? content : [], updateEnded);
 
     const [field, direction] = sort.split(",");
-    for (const button of document.querySelectorAll("[data-sort]")) {
+    for (const button of $$("[data-sort]")) {
       // The column of health shows failures
       button.parentElement.ariaSort = button.dataset.sort !== field ? null : (direction === "desc") !== (field === "health") ? "descending" : "ascending";
     }
@@ -54,29 +68,62 @@ export function listPage(kindName, { refresh, showActions }) {
     enable($("#previous"), page.number > 0);
     enable($("#next"), page.number < lastPage);
     showSelection();
+    if (reveals) $("tbody tr, #empty", $("#list")).scrollIntoView({ block: "nearest" });
+    reveals = false;
   }
 
-  function createRow({ name }) {
-    const row = $("#row").content.firstElementChild.cloneNode(true);
-    $("input", row).ariaLabel = `Select ${name}`;
-    $("a", row).href = new URL(pathOf(kindName, name), base);
+  function showFilter() {
+    const { kind, filter, ended, total } = shown;
+    for (const link of $("#filters").children) {
+      const { status } = link.dataset;
+      const workers = kind[status || "workers"];
+      link.href = urlWith({ status, cause: "", page: 0 });
+      link.ariaCurrent = status === filter.status ? "true" : null;
+      write($("span", link), status === "ended" ? "" : number(workers), workers && TONES[status]);
+    }
+    write($("#matching"), (ended && total >= MAX_ENDED ? "At least " : "") + description());
+    write($("#scope"), !ended ? "" : filter.status ? retention(kind) : "No living worker matches.");
+    $("#search-ended").hidden = ended || !filter.search;
+    $("#search-ended").href = urlWith({ status: "ended", cause: "", page: 0 });
+    let empty = "No workers yet. They appear here when the application enlists them.";
+    if (filter.status || filter.cause) empty = "No worker matches this filter.";
+    else if (filter.search) empty = `No name contains “${filter.search}”. ${retention(kind)}`;
+    write($("#empty"), total ? "" : empty);
+  }
+
+  /** Such as: 12 failing workers matching “eu”. */
+  function description() {
+    const { filter, ended, total } = shown;
+    const workers = count(total, `${ended ? "ended" : filter.status} worker`.trim());
+    return workers + (filter.cause && !ended ? " with this cause" : "") + (filter.search && ` matching “${filter.search}”`);
+  }
+
+  function updateRow(row, { name, state }) {
+    $("a", row).href = workerUrl(kindName, name);
     write($("a", row), name);
-    return row;
+    write($("code", row), summary(state));
   }
 
-  function updateRow(row, worker, kind) {
-    const next = nextTurn(worker, kind.timeoutMillis);
+  function updateLiving(row, worker) {
+    const next = nextTurn(worker, shown.kind.timeoutMillis);
+    updateRow(row, worker);
+    $("input", row).ariaLabel = `Select ${worker.name}`;
     row.classList.toggle("failing", worker.failures > 0);
-    write($("code", row), summary(worker.state));
-    write($(".center", row), worker.center);
+    write($(".host", row), worker.host);
     write($(".next", row), next.text, next.tone);
     $(".next", row).title = next.note ?? "";
     write($(".outcome strong", row), worker.failures ? `${number(worker.failures)}×` : "");
     write($(".outcome span", row), worker.failures ? worker.lastFailure.message : "");
   }
 
+  function updateEnded(row, worker) {
+    updateRow(row, worker);
+    write($(".badge", row), capital(worker.ended.how), TONES[worker.ended.how]);
+    write($(".when", row), past(worker.ended.at));
+  }
+
   function showSelection() {
-    const rows = [...$("tbody").rows];
+    const rows = $$("#living tbody tr");
     const here = rows.filter((row) => selected.has(row.dataset.name)).length;
     for (const row of rows) $("input", row).checked = selected.has(row.dataset.name);
     $("#all").checked = here > 0 && here === rows.length;
@@ -84,7 +131,7 @@ export function listPage(kindName, { refresh, showActions }) {
     const elsewhere = selected.size > here ? `, ${number(selected.size - here)} not on this page` : "";
     write($("#selected"), selected.size ? `${number(selected.size)} selected${elsewhere}` : "");
     $("#clear").hidden = !selected.size;
-    showActions(selected.size ? selectedWorkers() : matchingWorkers());
+    showActions(shown.kind, selected.size ? selectedWorkers() : !shown.ended && matchingWorkers(), refresh);
   }
 
   function selectedWorkers() {
@@ -100,18 +147,35 @@ export function listPage(kindName, { refresh, showActions }) {
   }
 
   function matchingWorkers() {
-    const { search, total } = shown;
+    const { filter, total } = shown;
+    const conditions = Object.entries(filter).filter(([, value]) => value);
     return {
-      label: (verb) => `${verb} all ${number(total)}${search ? " matching" : ""}`,
-      description: search ? `${count(total, "worker")} matching “${search}”` : `all ${count(total, "worker")}`,
-      bodies: [search ? { search } : { all: true }],
+      label: (verb) => `${verb} all ${number(total)}${conditions.length ? " matching" : ""}`,
+      description: (conditions.length ? "" : "all ") + description(),
+      bodies: [conditions.length ? Object.fromEntries(conditions) : { all: true }],
       allows: () => total > 0,
       alwaysAsks: true,
     };
   }
 
-  $("table").onchange = ({ target }) => {
-    for (const row of target.id === "all" ? $("tbody").rows : [target.closest("tr")]) {
+  function showUrl() {
+    clearTimeout(debounce);
+    $("#search").value = view().search;
+    refresh();
+  }
+
+  // A link to another view of this list needs no new page
+  $("main").onclick = (event) => {
+    const link = event.target.closest("a[data-view]");
+    if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
+    event.preventDefault();
+    history.pushState(null, "", link.href);
+    reveals = true;
+    if (!link.closest("#filters")) $("#list").focus({ preventScroll: true });
+    showUrl();
+  };
+  $("#living").onchange = ({ target }) => {
+    for (const row of target.id === "all" ? $$("#living tbody tr") : [target.closest("tr")]) {
       selected[target.checked ? "add" : "delete"](row.dataset.name);
     }
     showSelection();
@@ -121,7 +185,7 @@ export function listPage(kindName, { refresh, showActions }) {
     $("#list").focus();
     showSelection();
   };
-  $("thead").onclick = ({ target }) => {
+  $("#living thead").onclick = ({ target }) => {
     const field = target.dataset.sort;
     if (!field) return;
     go({ sort: `${field},${view().sort === `${field},asc` ? "desc" : "asc"}`, page: 0 });
@@ -137,23 +201,20 @@ export function listPage(kindName, { refresh, showActions }) {
     event.preventDefault();
     go({ page: $("#page").valueAsNumber - 1 });
   };
-  addEventListener("popstate", () => {
-    $("#search").value = view().search;
-    refresh();
-  });
+  addEventListener("popstate", showUrl);
   $("#search").value = view().search;
-  $("[role=search]").hidden = false;
+  $("#summary").append($("#actions"));
 
   return async (kind) => {
     const asked = view();
     try {
-      const answer = await get(`${pathOf(kindName)}?${new URLSearchParams(asked)}`);
+      const answer = await load(asked);
       return () => show(kind, asked, answer);
     } catch (problem) {
       if (problem.status !== 400 || !location.search) throw problem;
       // The URL was edited by hand
       return () => {
-        write($("#outcome"), `${problem.message} This is the default view.`, "failure");
+        report(`${problem.message} This is the default view.`, "failure");
         $("#search").value = "";
         go(DEFAULTS, "replaceState");
       };

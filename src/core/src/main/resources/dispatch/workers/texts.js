@@ -20,7 +20,27 @@ const since = (instant) => now() - Date.parse(instant);
 
 export const time = (instant) => new Date(instant).toLocaleString("en", { dateStyle: "medium", timeStyle: "long", hourCycle: "h23" });
 
-export const past = (instant) => `${time(instant)} (${roughly(since(instant))} ago)`;
+export const clock = (instant) => new Date(instant).toLocaleTimeString("en", { timeStyle: "short", hourCycle: "h23" });
+
+export const ago = (instant) => `${roughly(since(instant))} ago`;
+
+export const past = (instant) => `${time(instant)} (${ago(instant)})`;
+
+export const capital = (text) => text[0].toUpperCase() + text.slice(1).toLowerCase();
+
+/** The tone of each filter, outcome and end that has one. */
+export const TONES = {
+  failing: "failure",
+  overdue: "warning",
+  completed: "success",
+  finished: "success",
+  failed: "failure",
+  lost: "warning",
+  terminated: "warning",
+};
+
+export const retention = ({ keepEndedMillis }) =>
+  keepEndedMillis ? `Ended workers stay findable for up to ${duration(keepEndedMillis)}.` : "This kind keeps no ended workers.";
 
 /** Says what a worker does next; the tone is a CSS class. */
 export function nextTurn({ runningSince, paused, nextTurnAt }, timeoutMillis) {
@@ -50,4 +70,21 @@ export function summary(state) {
   const json = JSON.stringify(state);
   const text = json.startsWith('{"') ? Object.entries(state).map(([key, value]) => `${key}: ${JSON.stringify(value)}`).join(", ") : json;
   return text.length > 300 ? `${text.slice(0, 300)}…` : text;
+}
+
+/** Indents JSON as text, so that numbers and the order of fields stay as they are. Other text is returned unchanged. */
+export function indented(json) {
+  try {
+    JSON.parse(json);
+  } catch {
+    return json;
+  }
+  let depth = 0;
+  const line = (step) => `\n${"  ".repeat((depth += step))}`;
+  return json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|\{\s*}|\[\s*]|[{}[\],:]|\s+/g, (token) => {
+    if (token === "{" || token === "[") return token + line(1);
+    if (token === "}" || token === "]") return line(-1) + token;
+    if (token === ",") return token + line(0);
+    return token === ":" ? ": " : token.trim();
+  });
 }

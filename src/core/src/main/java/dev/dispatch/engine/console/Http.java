@@ -19,6 +19,9 @@ final class Http {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
 
+    private static final String CONTENT_POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; "
+            + "img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'";
+
     record Problem(String title, int status, String detail, String instance) {}
 
     private Http() {}
@@ -49,7 +52,9 @@ final class Http {
         ServerResponse.BodyBuilder answer = ServerResponse.status(status)
                 .contentType(type)
                 .header("Cache-Control", "no-store")
-                .header("X-Frame-Options", "SAMEORIGIN");
+                .header("X-Frame-Options", "SAMEORIGIN")
+                .header("X-Content-Type-Options", "nosniff")
+                .header("Content-Security-Policy", CONTENT_POLICY);
         if (status == HttpStatus.SERVICE_UNAVAILABLE) {
             answer.header("Retry-After", "1");
         }

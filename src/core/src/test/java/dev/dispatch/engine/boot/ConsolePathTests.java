@@ -26,7 +26,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 /** Where the console is, and how it shares that path with the application. */
 @ExtendWith(OutputCaptureExtension.class)
 class ConsolePathTests {
-    private static final String FILE = "/files/static/dispatch.css";
+    private static final String FILE = "/files/workers/workers.css";
 
     @RegisterExtension
     final LoggedWarnings routeWarnings = new LoggedWarnings(Workers.class);

@@ -1,0 +1,59 @@
+// The last hour of a kind. An invisible slider on each chart reads its minutes to the keyboard and to screen readers
+import { $, reconcile, write } from "./dom.js";
+import { clock, duration, number } from "./texts.js";
+
+const sum = (values) => values.reduce((total, value) => total + value, 0);
+const delay = (millis) => (millis ? duration(millis) : "0 ms");
+const CHARTS = [
+  { name: "turns", title: "Turns", format: number, headline: sum, period: "in the last hour", unit: "/min" },
+  { name: "failures", title: "Failures", format: number, headline: sum, period: "in the last hour", unit: "/min" },
+  { name: "latenessMillis", title: "Lateness", format: delay, headline: (values) => Math.max(...values), period: "at most" },
+  { name: "backlog", title: "Backlog", format: number, headline: (values) => values.at(-1), period: "overdue now" },
+];
+
+let minutes;
+/** The index of the minute that all charts point at, or null. */
+let cursor = null;
+
+export function showCharts(latest) {
+  minutes = latest;
+  $("#charts").hidden = false;
+  reconcile($("#charts div"), CHARTS, draw);
+}
+
+function pointAt(index) {
+  cursor = index;
+  showCharts(minutes);
+}
+
+function draw(figure, { name, title, format, headline, period, unit = "" }) {
+  const values = minutes.map((minute) => minute[name]);
+  const last = values.length - 1;
+  const peak = Math.max(...values);
+  // The smallest value above zero stays visible
+  const bars = values.map((value, index) => (value ? `M${index + 0.1} 100h.8v${-Math.max(2, (100 * value) / peak)}h-.8z` : ""));
+  $("path", figure).setAttribute("d", bars.slice(0, last).join(""));
+  $(".filling", figure).setAttribute("d", bars[last]);
+  $("rect", figure).setAttribute("x", cursor ?? -2);
+
+  const index = cursor ?? last;
+  const when = index === last ? "in this minute so far" : `at ${clock(minutes[index].at)}`;
+  write($("h2", figure), title);
+  write($("strong", figure), format(cursor === null ? headline(values) : values[index]));
+  write($(".note", figure), cursor === null ? period : when);
+  write($(".scale", figure), peak ? format(peak) + unit : "");
+  write($(".axis", figure).children[0], clock(minutes[0].at));
+  write($(".axis", figure).children[1], clock(minutes[values.length / 2].at));
+
+  const slider = $("input", figure);
+  slider.value = index;
+  slider.ariaLabel = `${title} by minute`;
+  slider.ariaValueText = `${format(values[index])} ${when}`;
+  slider.oninput = slider.onfocus = () => pointAt(slider.valueAsNumber);
+  const plot = $(".plot", figure);
+  plot.onpointerdown = plot.onpointermove = ({ clientX }) => {
+    const { left, width } = plot.getBoundingClientRect();
+    pointAt(Math.max(0, Math.min(last, Math.floor((values.length * (clientX - left)) / width))));
+  };
+  slider.onblur = plot.onpointerleave = () => pointAt(null);
+}

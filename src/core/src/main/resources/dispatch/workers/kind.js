@@ -1,0 +1,42 @@
+// The page of a kind: its charts, its failures by cause, and its list
+import { act } from "./actions.js";
+import { get, kindUrl, workerUrl } from "./api.js";
+import { showCharts } from "./charts.js";
+import { $, reconcile, write } from "./dom.js";
+import { workerList } from "./list.js";
+import { ago, count, number } from "./texts.js";
+
+/** A search that is being typed needs no new charts. */
+const KEEP_MILLIS = 1_000;
+
+export function kindPage(kindName, refresh) {
+  const loadList = workerList(kindName, refresh);
+
+  function showCauses(kind, causes) {
+    const listed = new URLSearchParams(location.search).get("cause");
+    const grouped = causes.reduce((total, { workers }) => total + workers, 0);
+    $("#causes").hidden = !causes.length;
+    write($("#causes .note"), `${count(grouped, "worker")} of ${number(kind.workers)}`);
+    reconcile($("#causes ul"), causes.map((each) => ({ ...each, name: each.cause })), (item, group) => {
+      const { cause, workers, message, worker, since, lastAt } = group;
+      $(".group", item).href = kindUrl(kindName, { status: "failing", cause });
+      $(".group", item).ariaCurrent = cause === listed ? "true" : null;
+      write($("strong", item), number(workers), "failure");
+      write($(".group span", item), message);
+      write($("small span", item), `First ${ago(since)}, last ${ago(lastAt)}. Example:`);
+      $("small a", item).href = workerUrl(kindName, worker);
+      write($("small a", item), worker);
+      write($("button", item), `Retry ${number(workers)}`);
+      $("button", item).onclick = () => act(kind, "run", { description: "the workers with this cause", bodies: [{ cause }] }).then(refresh);
+    });
+  }
+
+  return async (kind) => {
+    const [{ minutes, causes }, showList] = await Promise.all([get(`kinds/${encodeURIComponent(kindName)}`, KEEP_MILLIS), loadList(kind)]);
+    return () => {
+      showCharts(minutes);
+      showCauses(kind, causes);
+      showList();
+    };
+  };
+}

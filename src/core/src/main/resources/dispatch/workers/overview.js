@@ -1,0 +1,67 @@
+// The first page: the kinds with their counts, and the instances with buttons to drain and resume them
+import { report } from "./actions.js";
+import { kindUrl, post } from "./api.js";
+import { $, $$, reconcile, write } from "./dom.js";
+import { TONES, ago, capital, count, duration, number } from "./texts.js";
+
+export function showKinds(kinds) {
+  $("#overview").hidden = false;
+  reconcile($("#overview tbody"), kinds, (row, kind) => {
+    $("a", row).href = kindUrl(kind.name);
+    write($("a", row), kind.name);
+    for (const link of $$("[data-status]", row)) {
+      const { status } = link.dataset;
+      const workers = kind[status || "workers"];
+      const text = status !== "ended" ? number(workers) : kind.keepEndedMillis ? `Last ${duration(kind.keepEndedMillis)}` : "Not kept";
+      link.href = kindUrl(kind.name, { status });
+      link.ariaLabel = `${text} ${status || "workers"} in ${kind.name}`;
+      link.classList.toggle("note", workers === 0);
+      write(link, text, workers && TONES[status]);
+    }
+  });
+}
+
+export function showInstances({ centers, others, store }, refresh) {
+  $("#instances").hidden = false;
+  write($("#store"), store ? `Store: ${store}` : "No store: the workers end with the last instance.");
+  const all = [...centers, ...others].map((each) => ({ ...each, name: each.id ?? each.address }));
+  reconcile($("#instances tbody"), all, (row, instance) => {
+    const cell = (selector, text, tone, note) => {
+      write($(selector, row).firstChild, text, tone);
+      write($(selector, row).lastChild, note ?? "");
+    };
+    const { id, host, address, city, self, state, share, version, dispatchVersion, mayAct, trouble } = instance;
+    cell("th", host, null, [address, city, self && "this instance"].filter(Boolean).join(" · "));
+    cell(".condition", ...condition(instance));
+    cell(".version", version ?? "–", null, dispatchVersion && `Dispatch ${dispatchVersion}`);
+    cell(".store", ...saving(instance.store));
+    cell(".mandate", ...(mayAct === null ? ["Unknown"] : mayAct ? ["Yes", "success"] : ["No", "failure", trouble]));
+    $("meter", row).hidden = !id;
+    $("meter", row).value = share ?? 0;
+    write($(".share span", row), id ? `${Math.round(share * 100)}%` : "–");
+
+    const [verb, doing] = state === "ACTIVE" ? ["Drain", "Draining"] : ["Resume", "Resuming"];
+    const button = $("button", row);
+    write(button, verb);
+    button.ariaLabel = `${verb} ${host}`;
+    button.hidden = !id || state === "LEAVING" || (centers.length === 1 && verb === "Drain");
+    button.onclick = () => post(`centers/${id}/${verb.toLowerCase()}`, {}).then(
+      () => report(`${doing} ${host}.`, "success"),
+      (problem) => report(problem.message, "failure"),
+    ).finally(refresh);
+  });
+}
+
+function condition({ id, state, answers, startedAt, seenAt }) {
+  if (!id) return ["Outside this cluster", "failure", `Split off, crashed or starting; seen ${ago(seenAt)}`];
+  const started = startedAt && `started ${ago(startedAt)}`;
+  return answers ? [capital(state), state === "ACTIVE" ? "success" : "warning", started] : ["Does not answer", "failure", started];
+}
+
+function saving(store) {
+  if (!store) return ["–"];
+  const { safe, unsaved, lagMillis, rejected, failure } = store;
+  const lag = unsaved ? `${number(unsaved)} unsaved, lag ${duration(lagMillis)}` : "no lag";
+  const note = [lag, rejected && `${count(rejected, "worker")} rejected`, failure].filter(Boolean).join("; ");
+  return !safe ? ["Not safe", "failure", note] : failure ? ["Retrying", "warning", note] : ["Safe", "success", note];
+}
