@@ -62,7 +62,7 @@ public record ConsoleRoutes(
         String kind = api + "/{kind}";
         return RouterFunctions.route()
                 .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
-                .GET(root + "/files/{folder:workers|static}/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
+                .GET(root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
                 .GET(centers, members::list)
                 .POST(centers + "/{id}/{action:drain|resume}", members::steer)
                 .GET(root + "/api/kinds/{kind}", surveys::find)
@@ -124,8 +124,7 @@ public record ConsoleRoutes(
     }
 
     private static ServerResponse file(ServerRequest request) throws IOException {
-        ClassPathResource file = new ClassPathResource(
-                "dispatch/" + request.pathVariable("folder") + "/" + request.pathVariable("file"));
+        ClassPathResource file = new ClassPathResource("dispatch/workers/" + request.pathVariable("file"));
         MediaType type = MediaTypeFactory.getMediaType(file).orElseThrow();
         return file.exists() ? answer(HttpStatus.OK, type, file.getContentAsByteArray()) : noRoute(request);
     }
