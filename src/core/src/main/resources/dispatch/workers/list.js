@@ -2,7 +2,7 @@
 import { report, showActions } from "./actions.js";
 import { get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
 import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
-import { TONES, capital, count, nextTurn, number, past, retention, summary } from "./texts.js";
+import { TONES, count, end, nextTurn, number, past, retention, summary } from "./texts.js";
 
 const DEFAULTS = { status: "", cause: "", search: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
@@ -118,7 +118,7 @@ export function workerList(kindName, refresh) {
 
   function updateEnded(row, worker) {
     updateRow(row, worker);
-    write($(".badge", row), capital(worker.ended.how), TONES[worker.ended.how]);
+    write($(".badge", row), ...end(worker.ended));
     write($(".when", row), past(worker.ended.at));
   }
 

@@ -39,6 +39,9 @@ export const TONES = {
   terminated: "warning",
 };
 
+/** The text and tone of an end. Earlier versions have not stored how a worker ended. */
+export const end = ({ how }) => [capital(how ?? "ended"), TONES[how]];
+
 export const retention = ({ keepEndedMillis }) =>
   keepEndedMillis ? `Ended workers stay findable for up to ${duration(keepEndedMillis)}.` : "This kind keeps no ended workers.";
 

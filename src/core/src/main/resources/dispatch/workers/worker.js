@@ -3,7 +3,7 @@ import { showActions } from "./actions.js";
 import { get, kindUrl, pathOf } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { stateEditor } from "./editor.js";
-import { TONES, capital, count, duration, lastOutcome, nextTurn, number, past, retention, time } from "./texts.js";
+import { TONES, capital, count, duration, end, lastOutcome, nextTurn, number, past, retention, time } from "./texts.js";
 
 export function workerPage(kindName, name, refresh) {
   const showState = stateEditor(kindName, name, refresh);
@@ -48,7 +48,7 @@ export function workerPage(kindName, name, refresh) {
 
 function status(worker) {
   if (!worker) return [""];
-  if (worker.ended) return [capital(worker.ended.how), TONES[worker.ended.how]];
+  if (worker.ended) return end(worker.ended);
   if (worker.paused) return ["Paused", "warning"];
   return worker.failures ? ["Failing", "failure"] : ["Active", "success"];
 }

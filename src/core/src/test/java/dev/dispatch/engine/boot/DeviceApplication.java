@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import org.springframework.util.Assert;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
@@ -25,7 +26,7 @@ import org.springframework.context.annotation.Bean;
 class DeviceApplication {
     static final String CONSOLE = "/shop/mvc/dispatch";
 
-    /** Turns fail while the address is in 10.9.0.0/16. */
+    /** Turns fail while the address is empty or in 10.9.0.0/16. */
     record Device(String address, long pollCount) {}
 
     /** Turns ignore interrupts, and end when {@link #printed} is complete. */
@@ -81,6 +82,7 @@ class DeviceApplication {
         return new Worker<>() {
             @Override
             public Device turn(Device device, Turn turn) throws ConnectException {
+                Assert.state(!device.address().isEmpty(), "The device has no address");
                 if (device.address().startsWith("10.9.")) {
                     throw new ConnectException("No route to " + device.address());
                 }

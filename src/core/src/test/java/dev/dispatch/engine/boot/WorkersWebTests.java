@@ -45,7 +45,7 @@ import org.springframework.web.util.UriUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The API and the console of an application's workers. The browser passes the application's security filters; calls of the API skip them. */
+/** The API of an application's workers. Its calls skip the application's security filters. */
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WorkersWebTests {
@@ -216,6 +216,14 @@ class WorkersWebTests {
     }
 
     @Test
+    void lastActiveOrUnknownInstanceIsNotDrained() {
+        String self = "/dispatch/api/centers/" + engine.instances().self().id();
+
+        assertProblem(call("POST", self + "/drain"), 409, "it is the last active instance");
+        assertProblem(call("POST", "/dispatch/api/centers/" + new UUID(0, 0) + "/drain"), 404, "There is no instance");
+    }
+
+    @Test
     void requestsHaveLimits() {
         String names = String.join(",", Collections.nCopies(501, "\"Ada\""));
 
@@ -248,131 +256,6 @@ class WorkersWebTests {
         public Class<?> getObjectType() {
             return WorkerEngine.class;
         }
-    }
-
-    @Test
-    @NeedsBrowser
-    void consoleDrainsAndResumesAnotherInstance() {
-        String self = "/dispatch/api/centers/" + engine.instances().self().id();
-        assertProblem(call("POST", self + "/drain"), 409, "it is the last active instance");
-        assertProblem(call("POST", "/dispatch/api/centers/" + new UUID(0, 0) + "/drain"), 404, "There is no instance");
-        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members")
-                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
-                .toArray(String[]::new);
-
-        try (ConfigurableApplicationContext other = DeviceApplication.start(sameCluster);
-                Browser browser = open("")) {
-            browser.click("[aria-label='Drain Metropolis']");
-            browser.awaitText("#instances", "Metropolis drained");
-            assertThat(other.getBean(WorkerEngine.class).instances().self().state())
-                    .isEqualTo(Instance.State.DRAINED);
-            browser.click("[aria-label='Drain Gotham']");
-            browser.awaitText("#outcome", "Cannot drain Gotham");
-            assertThat(browser.accessibilityProblems()).isEmpty();
-
-            browser.click("[aria-label='Resume Metropolis']");
-            browser.awaitText("#instances", "Metropolis active");
-        }
-    }
-
-    @Test
-    @NeedsBrowser
-    void consoleSteersWorkersBehindALogin() {
-        String odd = "<i>a/b;%.</i> 🦸";
-        enlist("Ada", "Adam", "Bob");
-        devices.enlist(odd, new Device(BROKEN.address(), 9_007_199_254_740_993L));
-        try (Browser browser = open("")) {
-            browser.awaitText("tbody tr:first-child .outcome", "No route to 10.9.<b>7</b>");
-            browser.awaitText("#count-failing", "1");
-            browser.awaitText("[data-action=pause]", "Pause all 4");
-
-            browser.click("[data-name=Bob] input");
-            browser.awaitText("[data-action=pause]", "Pause selected");
-            browser.click("[data-action=pause]");
-            browser.awaitText("[data-name=Bob] .next", "paused");
-            assertThat(devices.stream().filter(Status::paused).map(Status::name))
-                    .containsExactly("Bob");
-            assertThat(browser.accessibilityProblems()).as("kind").isEmpty();
-
-            browser.find("#search").sendKeys("ad");
-            browser.awaitText("[data-action=terminate]", "Terminate all 2 matching");
-            browser.click("[data-action=terminate]");
-            browser.awaitText("dialog", "Terminate 2 workers matching “ad”?");
-            browser.click("dialog [autofocus]");
-            browser.click("[data-action=terminate]");
-            browser.click("#confirm");
-            browser.awaitText("#outcome", "Terminated 2 workers");
-            browser.awaitText("#empty", "No name contains “ad”");
-
-            browser.show(CONSOLE + "/workers/devices").click(".failing a");
-            browser.awaitText("#title", odd);
-            browser.awaitText("#last-outcome", "Failed after");
-            browser.awaitText("#failure", "10.9.<b>7</b>");
-            browser.awaitText("#state", "9007199254740993");
-            browser.click("[data-action=pause]");
-            browser.awaitText("#next-turn", "paused");
-            assertThat(browser.accessibilityProblems()).as("worker").isEmpty();
-            assertThat(browser.consoleMessages()).noneMatch(message -> message.contains("/dispatch"));
-            browser.click("[data-action=terminate]");
-            browser.click("#confirm");
-            browser.awaitText("#missing", "There is no such worker");
-            assertThat(devices.stream().map(Status::name)).containsExactly("Bob");
-        }
-    }
-
-    @Test
-    @NeedsBrowser
-    void refreshKeepsViewFocusSelectionAndErrors() {
-        Map<String, Device> many =
-                IntStream.range(100, 220).boxed().collect(Collectors.toMap(number -> "D" + number, number -> HEALTHY));
-        devices.enlist(many);
-        try (Browser browser = open("/workers/devices?sort=name,asc&page=7")) {
-            browser.awaitText("tbody tr:first-child", "D200");
-            browser.click("#previous");
-            browser.awaitText("tbody tr:first-child", "D150");
-            assertThat(browser.run("return location.search")).isEqualTo("?sort=name%2Casc&page=1");
-            browser.click("[data-name=D160] input");
-
-            browser.block("*/api/workers*");
-            browser.click("[data-action=pause]");
-            browser.awaitText("#outage", "The instance does not answer");
-            browser.run("document.querySelector('[data-name=D160] input').focus()");
-            enlist("A");
-            browser.block("nothing");
-
-            browser.awaitText("tbody tr:first-child", "D149");
-            browser.awaitLive();
-            assertThat(browser.find("#outcome").getText()).startsWith("Could not pause 1 selected worker");
-            assertThat(browser.shows("[data-name=D160] input:checked:focus")).isTrue();
-            browser.resize(320, 640);
-            assertThat(browser.run("return document.documentElement.scrollWidth <= 320"))
-                    .isEqualTo(true);
-            browser.back();
-            browser.awaitText("tbody tr:first-child", "D199");
-
-            browser.visit(CONSOLE + "/workers/devices?sort=nonsense");
-            browser.awaitText("#outcome", "This is the default view");
-            browser.awaitText("#matching", "121 workers");
-        }
-    }
-
-    @Test
-    @NeedsBrowser
-    void consoleShowsStuckAndLateWorkers() {
-        Workers<Report> reports = DeviceApplication.workers(application, "reports");
-        reports.enlist("Annual", new Report(0));
-        await().until(() -> get(API + "/reports/Annual").hasNonNull("runningSince"));
-        reports.enlist("Monthly", new Report(0));
-        try (Browser browser = open("/workers/reports")) {
-            browser.awaitText("[data-name=Annual] .next", "stuck for");
-            browser.awaitText("[data-name=Monthly] .next", "s late");
-        }
-    }
-
-    private Browser open(String path) {
-        Browser browser = Browser.open(DeviceApplication.port(application));
-        DeviceApplication.logIn(browser, path);
-        return browser;
     }
 
     private void enlist(String... names) {

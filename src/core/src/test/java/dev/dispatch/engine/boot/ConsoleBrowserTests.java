@@ -1,0 +1,353 @@
+package dev.dispatch.engine.boot;
+
+import dev.dispatch.engine.roster.WorkerSelection;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
+import dev.dispatch.engine.cluster.Instances;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.AfterAll;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.Status;
+import java.util.stream.Stream;
+import dev.dispatch.testing.Browser;
+import java.util.UUID;
+import org.junit.jupiter.api.TestInstance;
+import org.springframework.context.ConfigurableApplicationContext;
+import java.util.List;
+import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.engine.cluster.Instance;
+import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.boot.DeviceApplication.Device;
+import dev.dispatch.engine.boot.DeviceApplication.Report;
+import org.openqa.selenium.Keys;
+
+/** The console of an application's workers in a real browser, behind the application's login. */
+@Tag("cluster")
+@NeedsBrowser
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConsoleBrowserTests {
+    private static final Device HEALTHY = new Device("10.0.0.1", 0);
+    private static final Device BROKEN = new Device("10.9.<b>7</b>", 0);
+    /** The first number that JavaScript rounds. */
+    private static final long HUGE = 9_007_199_254_740_993L;
+
+    private final ConfigurableApplicationContext application =
+            DeviceApplication.start("--dispatch.workers.devices.retry-after=1h");
+    private final WorkerEngine engine = application.getBean(WorkerEngine.class);
+    private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
+
+    @BeforeEach
+    void terminateAll() {
+        engine.kinds()
+                .values()
+                .forEach(kind -> kind.rosters()
+                        .terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis()));
+    }
+
+    @AfterAll
+    void stop() {
+        application.getBean(DeviceApplication.class).printed.complete(true);
+        application.close();
+    }
+
+    @Test
+    void consoleDrainsAndResumesAnotherInstance() {
+        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members")
+                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
+                .toArray(String[]::new);
+
+        try (ConfigurableApplicationContext other = DeviceApplication.start(sameCluster);
+                Browser browser = open("")) {
+            Instances others = other.getBean(WorkerEngine.class).instances();
+            String first = "[data-name='" + engine.instances().self().id() + "'] ";
+            String second = "[data-name='" + others.self().id() + "'] ";
+            browser.awaitText(second + "th", others.hostOf(others.self().city()));
+            browser.awaitText(second + ".mandate", "Yes");
+            browser.awaitText("#store", "No store");
+
+            browser.click(second + "[aria-label^=Drain]");
+            browser.awaitText(second + ".condition", "Drained");
+            browser.awaitText(first + ".share", "100%");
+            assertThat(others.self().state()).isEqualTo(Instance.State.DRAINED);
+            browser.click(first + "[aria-label^=Drain]");
+            browser.awaitText("#outcome", "Cannot drain");
+            assertThat(browser.accessibilityProblems()).isEmpty();
+
+            browser.click(second + "[aria-label^=Resume]");
+            browser.awaitText(second + ".condition", "Active");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void consoleSteersWorkersBehindALogin() {
+        String odd = "<i>a/b;%.</i> 🦸";
+        enlist("Ada", "Adam", "Bob");
+        devices.enlist(odd, new Device(BROKEN.address(), HUGE));
+        try (Browser browser = open("/workers/devices")) {
+            browser.awaitText("tbody tr:first-child .outcome", "No route to 10.9.<b>7</b>");
+            browser.awaitText("#filters [data-status=failing]", "1");
+            browser.awaitText("[data-action=pause]", "Pause all 4");
+
+            browser.click("[data-name=Bob] input");
+            browser.awaitText("[data-action=pause]", "Pause selected");
+            browser.click("[data-action=pause]");
+            browser.awaitText("[data-name=Bob] .next", "paused");
+            assertThat(devices.stream().filter(Status::paused).map(Status::name))
+                    .containsExactly("Bob");
+            assertThat(browser.accessibilityProblems()).as("kind").isEmpty();
+
+            browser.find("#search").sendKeys("ad");
+            browser.awaitText("[data-action=terminate]", "Terminate all 2 matching");
+            browser.click("[data-action=terminate]");
+            browser.awaitText("dialog", "Terminate 2 workers matching “ad”?");
+            browser.click("dialog [autofocus]");
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Terminated 2 workers");
+            browser.awaitText("#ended", "Adam");
+            browser.find("#search").sendKeys("x");
+            browser.awaitText("#empty", "No name contains “adx”");
+
+            browser.show(CONSOLE + "/workers/devices").click(".failing a");
+            browser.awaitText("#title", odd);
+            browser.awaitText("#last-outcome", "Failed after");
+            browser.awaitText("#failure", "10.9.<b>7</b>");
+            browser.awaitText("#stack", "DeviceApplication");
+            browser.awaitText("#attempts tbody", "10.9.<b>7</b>");
+            browser.awaitText("#schedule", "Every 10 minutes");
+            browser.awaitText("#state", "9007199254740993");
+            browser.click("[data-action=pause]");
+            browser.awaitText("#next-turn", "paused");
+            assertThat(browser.accessibilityProblems()).as("worker").isEmpty();
+            assertThat(browser.consoleMessages()).noneMatch(message -> message.contains("/dispatch"));
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#status", "Terminated");
+            assertThat(devices.stream().map(Status::name)).containsExactly("Bob");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void refreshKeepsViewFocusSelectionAndErrors() {
+        Map<String, Device> many =
+                IntStream.range(100, 220).boxed().collect(Collectors.toMap(number -> "D" + number, number -> HEALTHY));
+        devices.enlist(many);
+        try (Browser browser = open("/workers/devices?sort=name,asc&page=7")) {
+            browser.awaitText("tbody tr:first-child", "D200");
+            browser.click("#previous");
+            browser.awaitText("tbody tr:first-child", "D150");
+            assertThat(browser.run("return location.search")).isEqualTo("?sort=name%2Casc&page=1");
+            browser.click("[data-name=D160] input");
+
+            browser.block("*/api/workers*");
+            browser.click("[data-action=pause]");
+            browser.awaitText("#outage", "The instance does not answer");
+            browser.run("document.querySelector('[data-name=D160] input').focus()");
+            enlist("A");
+            browser.block("nothing");
+
+            browser.awaitText("tbody tr:first-child", "D149");
+            browser.awaitLive();
+            assertThat(browser.find("#outcome").getText()).startsWith("Could not pause 1 selected worker");
+            assertThat(browser.shows("[data-name=D160] input:checked:focus")).isTrue();
+            assertFitsAPhone(browser);
+            browser.back();
+            browser.awaitText("tbody tr:first-child", "D199");
+
+            browser.visit(CONSOLE + "/workers/devices?sort=nonsense");
+            browser.awaitText("#outcome", "This is the default view");
+            browser.awaitText("#matching", "121 workers");
+        }
+    }
+
+    @Test
+    void consoleShowsStuckAndLateWorkers() {
+        Workers<Report> reports = DeviceApplication.workers(application, "reports");
+        reports.enlist("Annual", new Report(0));
+        await().until(() -> application.getBean(DeviceApplication.class).printed.getNumberOfDependents() > 0);
+        reports.enlist("Monthly", new Report(0));
+        try (Browser browser = open("/workers/reports")) {
+            browser.awaitText("[data-name=Annual] .next", "stuck for");
+            browser.awaitText("[data-name=Monthly] .next", "s late");
+
+            browser.click("#filters [data-status=overdue]");
+            browser.awaitText("#matching", "1 overdue worker");
+            assertThat(browser.shows("[data-name=Monthly]")).isTrue();
+        }
+    }
+
+    @Test
+    void failuresAreGroupedAndActionsRespectTheFilter() {
+        enlist("Ada");
+        devices.enlist(Map.of("Bob", BROKEN, "Cid", BROKEN, "Dan", new Device("", 0)));
+        try (Browser browser = open("")) {
+            browser.awaitText("#overview [data-status=failing]", "3");
+            browser.click("#overview [data-status=failing]");
+            browser.awaitText("#matching", "3 failing workers");
+            browser.awaitText("#causes li:first-child", "No route to 10.9.<b>7</b>");
+            browser.awaitText("#causes li:last-child", "has no address");
+
+            browser.click("#causes li:first-child .group");
+            browser.awaitText("#matching", "2 failing workers with this cause");
+            browser.click("#causes li:first-child button");
+            browser.awaitText("#outcome", "Scheduled a turn for 2 workers");
+            browser.awaitText("[data-name=Bob] .outcome", "2×");
+            browser.click("[data-action=pause]");
+            browser.awaitText("dialog", "Pause 2 failing workers with this cause?");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Paused 2 workers");
+            assertThat(devices.stream().filter(Status::paused).map(Status::name))
+                    .containsExactlyInAnyOrder("Bob", "Cid");
+
+            browser.click("#filters [data-status=paused]");
+            browser.awaitText("#matching", "2 paused workers");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void keyboardReadsTheMinutesOfAChart() {
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices")) {
+            browser.find("figure[data-name=turns] path[d^=M]");
+
+            browser.run("document.querySelector('figure[data-name=turns] input').focus()");
+            browser.find("figure[data-name=turns] input[aria-valuetext$='in this minute so far']");
+            browser.type(Keys.HOME.toString());
+
+            browser.find("figure[data-name=turns] input[aria-valuetext^='0 at ']");
+            browser.awaitText("figure[data-name=latenessMillis] figcaption", "0 ms at ");
+        }
+    }
+
+    @Test
+    void searchLeadsToAnEndedWorker() {
+        devices.enlist("Fax", new Device("10.0.0.77", 0));
+        devices.terminate("Fax");
+        try (Browser browser = open("/workers/devices")) {
+            browser.find("#search").sendKeys("fax");
+            browser.awaitText("#scope", "No living worker matches");
+            browser.awaitText("#ended [data-name=Fax]", "Terminated");
+            assertThat(browser.shows("#actions")).isFalse();
+            assertThat(browser.accessibilityProblems("#list")).isEmpty();
+
+            browser.click("#ended [data-name=Fax] a");
+            browser.awaitText("#status", "Terminated");
+            browser.awaitText("#ended-at", "ago");
+            browser.awaitText("#state", "10.0.0.77");
+            assertThat(browser.shows("#actions, #edit")).isFalse();
+
+            browser.show(CONSOLE + "/workers/devices/Nobody").awaitText("#missing", "There is no such worker");
+        }
+    }
+
+    @Test
+    void draftOfAStateOutlastsRefusalRefreshAndConflict() {
+        devices.enlist("Ada", new Device(BROKEN.address(), HUGE));
+        try (Browser browser = open("/workers/devices/Ada")) {
+            browser.awaitText("#status", "Failing");
+            devices.pause("Ada");
+            browser.click("#edit");
+            replaceInDraft(browser, "\"10.9.<b>7</b>\"", "[7]");
+            browser.click("#save");
+            browser.find("#draft[aria-invalid=true]");
+            browser.awaitText("#refusal", "address");
+            assertThat(browser.accessibilityProblems("#editor")).isEmpty();
+
+            replaceInDraft(browser, "[7]", "\"10.0.0.7\"");
+            Device other = devices.update("Ada", device -> new Device("10.9.0.8", 1));
+            browser.awaitText("#state", "10.9.0.8");
+            browser.click("#save");
+            browser.awaitText("#save", "Overwrite");
+            assertThat(devices.find("Ada").map(Status::state)).contains(other);
+
+            browser.click("#save");
+            browser.awaitText("#outcome", "Saved");
+            assertThat(devices.find("Ada").map(Status::state)).contains(new Device("10.0.0.7", HUGE));
+        }
+    }
+
+    @Test
+    void onlyWebAddressesOfTracesAreLinks() {
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices/Ada")) {
+            browser.awaitText("#attempts", "Completed");
+            browser.run("""
+                    const { fetch } = window;
+                    window.fetch = async (...request) => {
+                      const body = await (await fetch(...request)).json();
+                      body.attempts &&= ["https://localhost/trace/1", "javascript:void 0"].map((traceUrl) =>
+                        ({ ...body.attempts[0], traceId: "cafe", traceUrl }));
+                      return Response.json(body);
+                    };""");
+
+            browser.awaitText("#attempts tr:first-child a[href='https://localhost/trace/1']", "Open trace");
+            browser.awaitText("#attempts tr:last-child a:not([href])", "cafe");
+        }
+    }
+
+    @Test
+    void hiddenTabFetchesNothing() {
+        try (Browser browser = open("/workers/devices")) {
+            Object calls = browser.run("""
+                    const { fetch } = window;
+                    let calls = 0;
+                    window.fetch = (...request) => (calls++, fetch(...request));
+                    const turn = (hidden) => {
+                      Object.defineProperty(document, "hidden", { value: hidden, configurable: true });
+                      document.dispatchEvent(new Event("visibilitychange"));
+                      return new Promise((done) => setTimeout(() => done(calls)));
+                    };
+                    return turn(true).then(async (whileHidden) => [whileHidden, await turn(false) > 0]);""");
+
+            assertThat(calls).isEqualTo(List.of(0L, true));
+        }
+    }
+
+    @Test
+    void policyAllowsOnlyTheFilesOfTheConsole() {
+        try (Browser browser = open("")) {
+            Object headers = browser.run("""
+                    return fetch(location).then(({ headers }) =>
+                      `${headers.get("Content-Security-Policy")} ${headers.get("X-Content-Type-Options")}`);""");
+
+            assertThat(headers)
+                    .asString()
+                    .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'self'", "nosniff")
+                    .doesNotContain("unsafe");
+        }
+    }
+
+    private static void replaceInDraft(Browser browser, String before, String after) {
+        String draft = String.valueOf(browser.find("#draft").getDomProperty("value"));
+        assertThat(draft).contains(before);
+        browser.find("#draft").clear();
+        browser.find("#draft").sendKeys(draft.replace(before, after));
+    }
+
+    private static void assertFitsAPhone(Browser browser) {
+        browser.resize(320, 640);
+        assertThat(browser.run("return document.documentElement.scrollWidth <= 320"))
+                .isEqualTo(true);
+    }
+
+    private Browser open(String path) {
+        Browser browser = Browser.open(DeviceApplication.port(application));
+        DeviceApplication.logIn(browser, path);
+        return browser;
+    }
+
+    private void enlist(String... names) {
+        for (String name : names) {
+            devices.enlist(name, HEALTHY);
+        }
+    }
+}
