@@ -1,6 +1,9 @@
 package dev.dispatch.engine.boot;
 
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.testing.Browser;
@@ -9,13 +12,12 @@ import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
  * Takes pictures of the console of workers, into {@code target/pictures}; {@code workers.png} is the one of the docs. Runs only by
- * {@code bin/test WorkersPictures}.
+ * {@code bin/test WorkersPictures}, and takes 20 minutes to fill the charts.
  */
 @NeedsBrowser
 class WorkersPictures {
@@ -26,21 +28,28 @@ class WorkersPictures {
         try (ConfigurableApplicationContext application = DeviceApplication.start();
                 Browser browser = Browser.open(DeviceApplication.port(application))) {
             Workers<Device> devices = DeviceApplication.workers(application, "devices");
-            List<String> names = List.of("Camera", "Cash register", "Router", "Thermostat");
-            names.forEach(name -> devices.enlist(name, new Device("10.0.0." + (11 + names.indexOf(name)), 411)));
-            devices.enlist("Printer", new Device("10.9.0.7", 398));
-            browser.resize(1200, 612);
-            DeviceApplication.logIn(browser, "/workers/devices");
+            devices.enlist("Camera", new Device("10.0.0.11", 411));
             devices.pause("Camera");
-            browser.awaitText("tbody", "No route");
-            browser.awaitText("tbody", "paused");
-            assertThat(picture(browser, "workers", "light")).hasSizeLessThan(80_000);
-            browser.resize(375, 1150);
+            AtomicInteger seconds = new AtomicInteger();
+            await().forever().pollInterval(Duration.ofSeconds(1)).until(() -> {
+                int number = seconds.incrementAndGet();
+                int network = number > 600 && number % 50 == 0 ? 9 : 0;
+                String address = "10.%d.%d.%d".formatted(network, number / 250, number % 250);
+                devices.enlist("Sensor " + number, new Device(address, 0));
+                if (number == 900) {
+                    devices.enlist("Printer", new Device("", 398));
+                }
+                return number == 1_230;
+            });
+            browser.resize(1200, 800);
+            DeviceApplication.logIn(browser, "/workers/devices");
+            assertThat(picture(browser, "workers", "light")).hasSizeLessThan(150_000);
+            browser.resize(390, 1400);
             picture(browser, "workers-phone", "dark");
 
-            browser.resize(1200, 670);
+            browser.resize(1200, 1000);
             browser.click(".failing a");
-            browser.awaitText("#failure", "No route");
+            browser.awaitText("#status", "Failing");
             browser.click("[data-action=pause]");
             browser.awaitText("#next-turn", "paused");
             picture(browser, "worker", "dark");
