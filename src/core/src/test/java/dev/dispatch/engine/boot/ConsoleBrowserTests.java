@@ -1,31 +1,31 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.roster.WorkerSelection;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import java.util.Map;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import dev.dispatch.engine.cluster.Instances;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.AfterAll;
-import dev.dispatch.worker.Workers;
-import dev.dispatch.worker.Status;
-import java.util.stream.Stream;
-import dev.dispatch.testing.Browser;
-import java.util.UUID;
-import org.junit.jupiter.api.TestInstance;
-import org.springframework.context.ConfigurableApplicationContext;
-import java.util.List;
-import dev.dispatch.testing.NeedsBrowser;
-import dev.dispatch.engine.cluster.Instance;
 import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.testing.Browser;
+import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Workers;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.openqa.selenium.Keys;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /** The console of an application's workers in a real browser, behind the application's login. */
 @Tag("cluster")
@@ -187,7 +187,9 @@ class ConsoleBrowserTests {
     @Test
     void failuresAreGroupedAndActionsRespectTheFilter() {
         enlist("Ada");
-        devices.enlist(Map.of("Bob", BROKEN, "Cid", BROKEN, "Dan", new Device("", 0)));
+        devices.enlist("Bob", BROKEN);
+        devices.enlist("Cid", BROKEN);
+        devices.enlist("Dan", new Device("", 0));
         try (Browser browser = open("")) {
             browser.awaitText("#overview [data-status=failing]", "3");
             browser.click("#overview [data-status=failing]");

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.boot;
 
-import org.springframework.util.Assert;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
@@ -17,6 +16,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.Assert;
 
 /**
  * A web application with workers and settings that could break their console: Spring Security's defaults, a context path, a servlet path, a

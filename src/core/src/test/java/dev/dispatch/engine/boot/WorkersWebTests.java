@@ -1,27 +1,18 @@
 package dev.dispatch.engine.boot;
 
-import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication.Device;
-import dev.dispatch.engine.boot.DeviceApplication.Report;
-import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.testing.Browser;
-import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
