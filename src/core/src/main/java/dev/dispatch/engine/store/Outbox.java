@@ -1,6 +1,5 @@
 package dev.dispatch.engine.store;
 
-import java.util.ArrayList;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -11,6 +10,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -49,6 +49,8 @@ class WorkerTable extends Database implements StoreTable {
 
     private static final int SAMPLE_SIZE = 20;
 
+    private static final Set<String> TEXTS = Set.of("state", "exact_state", "failure", "attempts");
+
     /** Sorts before all names. To some databases, an empty text is null. */
     private static final String BEFORE_NAMES = " ";
 
@@ -335,8 +337,8 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     /**
-     * Builds rosters of the workers that live, and of those that ended within the last hour. The database passes each row once at most,
-     * and sends less than a page of other rosters after each of these.
+     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
+     * page of other rosters after each of these.
      */
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
@@ -349,17 +351,15 @@ class WorkerTable extends Database implements StoreTable {
         while (!rest.isEmpty()) {
             int size = batchSize();
             String kind = rest.firstKey().kind();
-            List<Row> page = page(rest.firstKey(), after, size, now - ENDS_MILLIS);
-            for (Row row : page) {
+            List<Paged> page = page(rest.firstKey(), after, size, now - ENDS_MILLIS);
+            for (Paged row : page) {
                 Roster roster = rest.get(row.roster());
-                if (roster != null) {
+                if (roster != null && row.worker() != null) {
                     roster.restore(row.worker());
                 }
             }
-            Row last = page.size() < size ? null : page.get(size - 1);
-            after = last != null && rest.containsKey(last.roster())
-                    ? last.worker().name()
-                    : BEFORE_NAMES;
+            Paged last = page.size() < size ? null : page.get(size - 1);
+            after = last != null && rest.containsKey(last.roster()) ? last.name() : BEFORE_NAMES;
             Map<RosterId, WorkerRoster> complete = last != null
                     ? rest.headMap(last.roster())
                     : dialect().pagesByKind() ? rest.headMap(new RosterId(kind, Integer.MAX_VALUE)) : rest;
@@ -369,23 +369,37 @@ class WorkerTable extends Database implements StoreTable {
         }
     }
 
-    /** Reads the rows after a name, except those that ended before {@code since}. */
-    private List<Row> page(RosterId first, String after, int size, long since) {
+    /** {@code worker} is null if it ended too long ago. */
+    private record Paged(
+            RosterId roster, String name, @Nullable WorkerSnapshot worker) {}
+
+    /**
+     * Reads the rows after a name. Those that ended before {@code since} come without their texts. A filter would have one statement pass a
+     * million of them, and time out.
+     */
+    private List<Paged> page(RosterId first, String after, int size, long since) {
         List<Row> unqueryable = new ArrayList<>();
-        RowMapper<Row> reader = (result, index) -> {
-            Row row = new Row(new RosterId(result.getString("kind"), result.getInt("roster")), WorkerRow.read(result));
-            measure(row.worker());
+        RowMapper<Paged> reader = (result, index) -> {
+            RosterId roster = new RosterId(result.getString("kind"), result.getInt("roster"));
             String state = result.getString("state");
+            if (state == null) {
+                return new Paged(roster, result.getString("name"), null);
+            }
+            Row row = new Row(roster, WorkerRow.read(result));
+            measure(row.worker());
             if (!QueryableJson.of(state).equals(state)) {
                 unqueryable.add(row);
             }
-            return row;
+            return new Paged(roster, row.worker().name(), row.worker());
         };
-        // No statistics and no index apply to COALESCE. With them, a database may sort all remaining rows for each page
-        String select = UPSERT.select() + "WHERE " + dialect().afterKey()
-                + " AND COALESCE(ended_at, :since) >= :since ORDER BY kind, roster, name"
-                + dialect().limit(size);
-        List<Row> page = query(jdbc -> JdbcClient.create(jdbc)
+        String columns = UPSERT.names().stream()
+                .map(column -> TEXTS.contains(column)
+                        ? "CASE WHEN ended_at < :since THEN NULL ELSE %1$s END AS %1$s".formatted(column)
+                        : column)
+                .collect(Collectors.joining(", "));
+        String select = "SELECT %s FROM dispatch_workers WHERE %s ORDER BY kind, roster, name%s"
+                .formatted(columns, dialect().afterKey(), dialect().limit(size));
+        List<Paged> page = query(jdbc -> JdbcClient.create(jdbc)
                 .sql(select)
                 .params(Map.of("kind", first.kind(), "roster", first.key(), "name", after, "since", since))
                 .query(reader)

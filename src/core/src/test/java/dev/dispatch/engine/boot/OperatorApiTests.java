@@ -1,5 +1,7 @@
 package dev.dispatch.engine.boot;
 
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -87,8 +89,11 @@ class OperatorApiTests {
 
         @Bean
         Tracer tracer() {
-            return new OtelTracer(
-                    SdkTracerProvider.builder().build().get("mails"), new OtelCurrentTraceContext(), event -> {});
+            // Without a processor, spans get no ids
+            SdkTracerProvider provider = SdkTracerProvider.builder()
+                    .addSpanProcessor(SimpleSpanProcessor.create(SpanExporter.composite()))
+                    .build();
+            return new OtelTracer(provider.get("mails"), new OtelCurrentTraceContext(), event -> {});
         }
 
         @Bean
@@ -184,9 +189,7 @@ class OperatorApiTests {
         assertThat(attempt.get("message").stringValue()).contains("Could not send Ada", "refused");
         assertThat(get(API + "/centers").get("centers").findValuesAsString("host"))
                 .contains(attempt.get("host").stringValue(), ada.get("host").stringValue());
-        assertThat(attempt.get("traceUrl").stringValue())
-                
-                .matches("https://traces.example.com/[0-9a-f]{32}");
+        assertThat(attempt.get("traceUrl").stringValue()).matches("https://traces.example.com/[0-9a-f]{32}");
     }
 
     @Test
