@@ -76,7 +76,9 @@ final class WorkerEngine
     private static final Duration DRAIN = Duration.ofSeconds(10);
 
     /** How long a stopping instance takes turns while its rosters move away. */
-    private static final Duration MOVE = Duration.ofSeconds(3);
+    private static final Duration MOVE = Duration.ofMillis(2_500);
+
+    private static final Duration MOVE_BEGINS = Duration.ofMillis(500);
 
     /** Turns get this time to end after they are interrupted. */
     private static final Duration INTERRUPTION = Duration.ofSeconds(2);
@@ -382,10 +384,7 @@ final class WorkerEngine
     private boolean awaitTurnsEnded(Duration timeout, Drain drain) {
         // Too few instances accept no result, so the turns would be repeated anyway
         BooleanSupplier isUseful = instances()::areEnough;
-        if (!await(() -> haveTurnsEnded() || drain.isMoving(), timeout, isUseful)) {
-            return false;
-        }
-        if (!haveTurnsEnded()) {
+        if (await(() -> haveTurnsEnded() || drain.isMoving(), MOVE_BEGINS, isUseful) && !haveTurnsEnded()) {
             kinds.values().forEach(KindRunner::resumeTurns);
             await(() -> !drain.isMoving(), MOVE, isUseful);
             kinds.values().forEach(KindRunner::endTurns);

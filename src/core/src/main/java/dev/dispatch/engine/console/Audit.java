@@ -12,7 +12,7 @@ final class Audit {
     /** A name must not forge a line. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
-    private static final Logger log = LoggerFactory.getLogger(Workers.class.getPackageName() + ".audit");
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private Audit() {}
 
@@ -20,6 +20,6 @@ final class Audit {
     static void log(ServerRequest request, String change) {
         String user = request.principal().map(Principal::getName).orElse("A user without a login");
         String line = "%s (%s) %s".formatted(user, request.servletRequest().getRemoteAddr(), change);
-        log.info("{}", UNPRINTABLE.matcher(line).replaceAll("?"));
+        log.info("Console: {}", UNPRINTABLE.matcher(line).replaceAll("?"));
     }
 }

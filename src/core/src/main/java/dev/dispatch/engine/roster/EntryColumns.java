@@ -39,8 +39,8 @@ final class EntryColumns extends WorkerColumns {
     private byte[][] states = {};
     private @Nullable History[] histories = {};
 
-    /** The lines of all histories together. */
-    private int lines;
+    /** The lines of all histories together, besides the first of each. */
+    private int earlierLines;
 
     /** The entries of workers that run, are held or paused, or have failed. */
     private @Nullable WorkerEntry[] eventful = {};
@@ -101,12 +101,12 @@ final class EntryColumns extends WorkerColumns {
     }
 
     private void setHistory(int slot, @Nullable History history) {
-        lines += History.length(history) - History.length(histories[slot]);
+        earlierLines += Math.max(1, History.length(history)) - Math.max(1, History.length(histories[slot]));
         histories[slot] = history;
     }
 
-    int lines() {
-        return lines;
+    int earlierLines() {
+        return earlierLines;
     }
 
     /** Bounds the histories of a roster to some 100 kB, besides the last lines of each worker. */
@@ -114,7 +114,7 @@ final class EntryColumns extends WorkerColumns {
         if (size() <= MAX_DETAILED) {
             return History.Room.ALL;
         }
-        return lines - size() < MAX_EARLIER_LINES ? History.Room.FAILURES : History.Room.LITTLE;
+        return earlierLines < MAX_EARLIER_LINES ? History.Room.FAILURES : History.Room.LITTLE;
     }
 
     @Override

@@ -62,9 +62,7 @@ public final class WorkerRoster extends Roster {
     private final Home home;
 
     /** The workers that have ended last. A store has the earlier ones. */
-    private final BoundedLog<WorkerSnapshot> ends = new BoundedLog<>(
-            ENDS_BYTES,
-            ended -> ENTRY_BYTES + bytes(ended.name(), WorkerEntry.of(ended).state()));
+    private final BoundedLog<WorkerSnapshot> ends = new BoundedLog<>(ENDS_BYTES, WorkerRoster::bytesOfEnd);
 
     private Activity activity = new Activity();
 
@@ -464,13 +462,21 @@ public final class WorkerRoster extends Roster {
         return (long) WORKER_BYTES + name.length() + state.length;
     }
 
+    private static long bytesOfEnd(WorkerSnapshot ended) {
+        WorkerEntry entry = WorkerEntry.of(ended);
+        return ENTRY_BYTES
+                + bytes(ended.name(), entry.state())
+                + (entry.failure() == null ? 0 : entry.failure().message().length())
+                + (long) History.LINE_BYTES * Math.max(0, History.length(entry.history()) - 1);
+    }
+
     public Count count() {
         long failing = 0;
         long paused = 0;
         long bytes = rememberedBytes()
                 + ends.bytes()
                 + (long) ENTRY_BYTES * traces.size()
-                + (long) History.LINE_BYTES * Math.max(0, workers.lines() - workers.size());
+                + (long) History.LINE_BYTES * workers.earlierLines();
         for (int slot = 0; slot < workers.size(); slot++) {
             WorkerEntry entry = workers.entry(slot);
             failing += entry.isFailing() ? 1 : 0;

@@ -1,8 +1,6 @@
 package dev.dispatch.engine.state;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 import tools.jackson.core.JacksonException;
@@ -41,34 +39,46 @@ final class Edit {
      */
     @Nullable
     String loss(Findings findings, byte[] before, byte[] kept) {
-        String former = new String(before, StandardCharsets.UTF_8); // may be no JSON at all
-        return loss(
-                "",
-                written,
-                STRICT.readTree(kept),
-                field -> findings.isUnknown(field) && !former.contains('"' + field + '"'));
+        JsonNode former;
+        try {
+            former = STRICT.readTree(before);
+        } catch (JacksonException damaged) {
+            former = STRICT.missingNode(); // the edit repairs it
+        }
+        return loss("", written, STRICT.readTree(kept), List.of(former), findings);
     }
 
-    private static @Nullable String loss(String path, JsonNode given, JsonNode kept, Predicate<String> isMistyped) {
+    /** {@code former} has the values that this path had before: one for each element of the arrays on the way. */
+    private static @Nullable String loss(
+            String path, JsonNode given, JsonNode kept, List<JsonNode> former, Findings findings) {
         if (given.isNumber() && kept.isNumber() && given.decimalValue().compareTo(kept.decimalValue()) != 0) {
             return "%s would become %s".formatted(path.isEmpty() ? "it" : path, kept);
         }
         for (Map.Entry<String, JsonNode> field : given.properties()) {
             String name = field.getKey();
             String at = path.isEmpty() ? name : path + "." + name;
-            String loss = !kept.has(name) && isMistyped.test(name)
+            List<JsonNode> values = former.stream()
+                    .filter(each -> each.has(name))
+                    .map(each -> each.get(name))
+                    .toList();
+            String loss = !kept.has(name) && findings.isUnknown(name) && values.isEmpty()
                     ? "it has no field " + at
-                    : loss(at, field.getValue(), kept.path(name), isMistyped);
+                    : loss(at, field.getValue(), kept.path(name), values, findings);
             if (loss != null) {
                 return loss;
             }
         }
+        List<JsonNode> elements =
+                given.isArray() ? former.stream().flatMap(JsonNode::valueStream).toList() : List.of();
         for (int index = 0; given.isArray() && index < given.size(); index++) {
-            // A set may come back in another order, so its elements cannot be paired
             JsonNode element = given.get(index);
             String at = path + "[" + index + "]";
-            String loss = loss(at, element, kept.path(index), isMistyped);
-            if (loss != null && kept.valueStream().allMatch(other -> loss(at, element, other, isMistyped) != null)) {
+            String loss = loss(at, element, kept.path(index), elements, findings);
+            // A set may come back in another order
+            if (loss != null
+                    && kept.valueStream()
+                            .filter(other -> other.getNodeType() == element.getNodeType())
+                            .allMatch(other -> loss(at, element, other, elements, findings) != null)) {
                 return loss;
             }
         }

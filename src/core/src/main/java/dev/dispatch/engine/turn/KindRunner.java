@@ -57,6 +57,8 @@ public final class KindRunner<S> {
     private static final int IDLE_SECONDS = 30;
     private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
 
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
     private record Started(
             RosterClient client,
             WorkerPager pager,
@@ -116,7 +118,11 @@ public final class KindRunner<S> {
                 .getAsync(stackTraceKey(FailureGroup.place(cause)))
                 .toCompletableFuture()
                 .thenApply(Optional::ofNullable)
-                .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
+                .orTimeout(1, TimeUnit.SECONDS)
+                .exceptionally(failure -> {
+                    log.debug("A stack trace is out of reach", failure);
+                    return Optional.empty();
+                })
                 .join()
                 .orElse(null);
     }

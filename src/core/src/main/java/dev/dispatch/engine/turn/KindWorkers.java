@@ -266,6 +266,12 @@ public class KindWorkers<S> implements Workers<S> {
     /** Replaces the state of a worker as it was read, by JSON that a person has written. Tries only once. */
     WorkerRoster.Update edit(WorkerSnapshot worker, byte[] json) {
         Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
+        try {
+            var unused = kind.timing(edited.state());
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "The state has no schedule: " + Causes.of(e).message(), e);
+        }
         return replace(worker, replacedDeadline(worker), edited.state(), kind.write(edited.state(), edited));
     }
 

@@ -1,7 +1,5 @@
 package dev.dispatch.engine.boot;
 
-import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
-import io.opentelemetry.sdk.trace.export.SpanExporter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +13,8 @@ import io.micrometer.tracing.handler.DefaultTracingObservationHandler;
 import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
 import io.micrometer.tracing.otel.bridge.OtelTracer;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import java.math.BigDecimal;
 import java.net.ConnectException;
 import java.net.URI;
@@ -125,7 +125,7 @@ class OperatorApiTests {
                         "dispatch.store.type=sqlite",
                         "dispatch.store.file=" + folder.resolve("mails.db"),
                         "dispatch.web.role=*",
-                        "logging.level.dev.dispatch.worker.audit=info",
+                        "logging.level.dev.dispatch.worker=info",
                         "dispatch.web.trace-url=https://traces.example.com/{traceId}",
                         "dispatch.workers.mails.retry-after=1h")
                 .run());
@@ -278,6 +278,8 @@ class OperatorApiTests {
             {"step": "draft", "copies": "many"}           | copies
             {"step": "draft", "copies": 1.5}              | copies
             {"step": "draft", "copies": 1, "prise": 2}    | it has no field prise
+            {"step": "draft", "copies": 1, "draft": 2}    | it has no field draft
+            {"step": null, "copies": 1}                   | The state has no schedule
             """)
     void editThatWouldLoseSomethingIsRefused(String state, String reason) {
         mails().enlist("Ada", new Mail("draft"));

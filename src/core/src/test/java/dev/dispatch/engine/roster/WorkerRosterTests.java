@@ -150,7 +150,7 @@ class WorkerRosterTests {
                 .allMatch(each -> History.length(WorkerEntry.of(each).history()) == 3);
 
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
-        assertThat(roster.ends("")).hasSizeBetween(50, 100);
+        assertThat(roster.ends("")).hasSizeBetween(40, 100);
     }
 
     @Test
