@@ -77,6 +77,10 @@ public final class Quorum {
     private boolean isUntold;
 
     private boolean wasGranted;
+
+    /** Whether this instance has resigned without telling the others. */
+    private boolean leavesSilently;
+
     private long retryAt;
     private long recordedAt;
 
@@ -210,7 +214,7 @@ public final class Quorum {
                         .map(Peer::process)
                         .collect(Collectors.toSet()),
                 isTogether && isReady(),
-                electorate.hasResigned(self),
+                electorate.hasResigned(self) && !leavesSilently,
                 roll == null ? 0 : roll.seenAt(self));
     }
 
@@ -419,8 +423,12 @@ public final class Quorum {
         return mandate.isGranted() && !others.isEmpty() && others.stream().noneMatch(electorate::isVoter);
     }
 
-    /** Ends the mandate for good. The others then count without this instance; the stage completes when they know it. */
+    /**
+     * Ends the mandate for good. The others then count without this instance; the stage completes when they know it. But one that has lost
+     * its mandate counts until it is dead: its side may have acknowledged changes that the rest would go on without.
+     */
     public synchronized CompletionStage<?> resign() {
+        leavesSilently |= wasGranted && mandate.isDenied() && !electorate.hasResigned(self);
         electorate.resign(self);
         doubt();
         mandate = Mandate.denied("This instance has left its cluster");

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.state;
 
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import dev.dispatch.engine.cluster.Instances;
