@@ -85,7 +85,7 @@ final class Mandates {
                             .allMatch(mandate -> mandate.isDenied() || mandate.term() > oustingTerm);
             return;
         }
-        if (term(side) != 0) {
+        if (term(side) != 0 || (!side.hasDatabase && hasAllVoters(side))) {
             haveActed.add(side);
         }
         if (!side.hasDatabase) {
@@ -107,6 +107,13 @@ final class Mandates {
                 other.partitions.forEach(partition -> world.invariants.goesOnWith(partition));
             }
         }
+    }
+
+    /** Such a side goes on after a freeze, without the database. */
+    private boolean hasAllVoters(Side side) {
+        Set<UUID> voters = world.store.table.voters();
+        return !voters.isEmpty()
+                && side.centers.stream().map(center -> center.process).toList().containsAll(voters);
     }
 
     /** Only the heartbeats of its voters matter, if it has any. */

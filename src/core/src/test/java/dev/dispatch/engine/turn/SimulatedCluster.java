@@ -41,8 +41,10 @@ final class SimulatedCluster {
     private record Change(
             SimulatedInstance sender, EntryProcessor<Integer, Roster, ?> command, Runnable replicated, Runnable lost) {}
 
+    private static final long NEWCOMER_MILLIS = 2_000;
+
     /** A copy on its way from a center that rejoins; {@code hasActed} is about its former side. */
-    record Merge(SimulatedInstance from, int key, Roster roster, boolean hasActed) {}
+    record Merge(SimulatedInstance from, int key, Roster roster, boolean hasActed, List<SimulatedInstance> receivers) {}
 
     /** {@link LoadRoster} with a copy for each replica. */
     record Load(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
@@ -428,7 +430,8 @@ final class SimulatedCluster {
             return;
         }
         world.log("%s lose %s", side.centers, lost);
-        side.isUnaware = false;
+        // A frozen center may never have seen a newcomer, whose loss then tells it nothing
+        side.isUnaware &= !side.isSettled() && splitAt - lost.startedAt < NEWCOMER_MILLIS;
         for (Partition partition : side.partitions) {
             if (partition.home == lost || partition.keeper == lost) {
                 partition.home = partition.home == lost ? partition.keeper : partition.home;
@@ -516,8 +519,9 @@ final class SimulatedCluster {
             for (int key : center.own()) {
                 Roster roster = side.partitions.get(key).backup.getValue();
                 if (roster != null) {
-                    merges.addAll(
-                            Collections.nCopies(world.random.nextInt(1, 3), new Merge(center, key, roster, hasActed)));
+                    merges.addAll(Collections.nCopies(
+                            world.random.nextInt(1, 3),
+                            new Merge(center, key, roster, hasActed, List.copyOf(into.centers))));
                 }
             }
             merging.addAll(merges);
@@ -555,9 +559,12 @@ final class SimulatedCluster {
         alone.noticeMembers(time.now());
     }
 
-    /** With a quorum, the copy ends with its center. Without one, it arrives all the same. */
+    /** With a quorum, the copy ends with its center. Without one, it arrives unless all that it was sent to have ended. */
     private void send(Merge merge) {
-        if (merge.from().isAlive || (!world.hasQuorum && !main().centers.isEmpty())) {
+        if (merge.from().isAlive
+                || (!world.hasQuorum
+                        && !main().centers.isEmpty()
+                        && merge.receivers().stream().anyMatch(center -> center.isAlive))) {
             submit(
                     merge.from().isAlive ? merge.from() : world.any(main().centers),
                     merge.key(),

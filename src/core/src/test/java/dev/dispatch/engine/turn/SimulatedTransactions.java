@@ -119,6 +119,7 @@ final class SimulatedTransactions {
     State turn(SimulatedInstance center, State state, RunningTurn<?> turn) {
         String name = turn.name();
         world.log("%s has a turn with %d at %s", name, state.stamp(), center);
+        world.invariants.beginsOther(turn.dueAt().toEpochMilli());
         boolean isLate = world.invariants.isLate(center, turn);
         if (name.startsWith(MAIL)) {
             WorkerSnapshot stored = world.store.row(name);

@@ -102,6 +102,9 @@ final class WorkerInvariants {
 
     private final Map<String, Long> calledAt = new TreeMap<>();
     private final Map<String, Long> busyAt = new HashMap<>();
+
+    private long otherDueAt;
+    private long otherBeganAt;
     private final Map<Integer, Long> committedAt = new HashMap<>();
     private final Map<String, WorkerSnapshot> beforeSplit = new HashMap<>();
     private final Set<String> historyOfSmaller = new HashSet<>();
@@ -502,13 +505,26 @@ final class WorkerInvariants {
                                 : Math.max(worker.nextTurnAt(), Math.max(task.heldUntil(), task.version()));
                 // A roster that is loaded again has earlier deadlines
                 long loadedAt = Math.max(promises.lapsedAt(name), killerForgivenAt());
-                long since = Math.max(Math.max(dueAt, loadedAt), Math.max(calmSince, busyAt.getOrDefault(name, 0L)));
+                long since = Math.max(
+                        Math.max(Math.max(dueAt, overtakenUntil(dueAt)), loadedAt),
+                        Math.max(calmSince, busyAt.getOrDefault(name, 0L)));
                 require(
                         mark != null ? Invariant.MARK_HAS_A_THREAD : Invariant.DUE_WORKER_RUNS_SOON,
                         time.now() - since < MAX_DELAY_MILLIS + world.skewMillis,
                         () -> describe(worker));
             });
         }
+    }
+
+    /** Notes the turn of a worker of {@link SimulatedTransactions}. After an outage, these fill the threads for a while. */
+    void beginsOther(long dueAt) {
+        otherDueAt = dueAt;
+        otherBeganAt = time.now();
+    }
+
+    /** The oldest turns come first. */
+    private long overtakenUntil(long dueAt) {
+        return otherDueAt < dueAt ? otherBeganAt : 0;
     }
 
     /** Losses are counted in the roster alone, so the killer causes three more crashes if that is lost. */
