@@ -12,7 +12,7 @@ export function showKinds(kinds) {
     for (const link of $$("[data-status]", row)) {
       const { status } = link.dataset;
       const workers = kind[status || "workers"];
-      const text = status !== "ended" ? number(workers) : kind.keepEndedMillis ? `Last ${duration(kind.keepEndedMillis)}` : "Not kept";
+      const text = status !== "ended" ? number(workers) : kind.keepEndedMillis ? `Up to ${duration(kind.keepEndedMillis)}` : "Not kept";
       link.href = kindUrl(kind.name, { status });
       link.ariaLabel = `${text} ${status || "workers"} in ${kind.name}`;
       link.classList.toggle("note", workers === 0);

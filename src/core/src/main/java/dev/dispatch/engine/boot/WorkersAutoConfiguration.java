@@ -101,8 +101,9 @@ class WorkersAutoConfiguration {
     private static @Nullable String version(ConfigurableApplicationContext application) {
         BuildProperties build =
                 application.getBeanProvider(BuildProperties.class).getIfUnique();
-        return bind(application.getEnvironment(), "spring.application.version", String.class)
-                .orElse(build == null ? null : build.getVersion());
+        String version = bind(application.getEnvironment(), "spring.application.version", String.class)
+                .orElse("");
+        return !version.isBlank() ? version : build == null ? null : build.getVersion();
     }
 
     /** Hazelcast logs each connection to a lost member, and more that is expected, with stack traces. */

@@ -52,6 +52,7 @@ class InstancesApiTests {
         second = start(
                 "--dispatch.cluster.name=" + setting(first, "name"),
                 "--dispatch.cluster.members=" + setting(first, "members"),
+                "--spring.application.version=", // else that of the test runner
                 "--spring.info.build.location=" + build.toUri());
         other = second.getBean(WorkerEngine.class).instances();
         mvc = MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) first)
@@ -60,7 +61,7 @@ class InstancesApiTests {
 
     private ConfigurableApplicationContext start(String... settings) {
         Stream<String> store = Stream.of(
-                "--logging.level.dev.dispatch.worker.audit=info",
+                "--logging.level.dev.dispatch.worker=info",
                 "--dispatch.store.type=sqlite",
                 "--dispatch.store.file=" + file);
         return DeviceApplication.start(Stream.concat(store, Stream.of(settings)).toArray(String[]::new));

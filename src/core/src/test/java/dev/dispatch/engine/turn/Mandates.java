@@ -67,7 +67,7 @@ final class Mandates {
         }
         world.cluster.sides.forEach(this::watch);
         List<Side> acting = world.cluster.sides.stream()
-                .filter(side -> !side.isOusted && term(side) != 0)
+                .filter(side -> !side.isOusted && !side.hasLostOnlyNewcomers && term(side) != 0)
                 .filter(side -> side.view.stream().allMatch(member -> member.isAlive)) // it has yet to notice a crash
                 .toList();
         world.invariants.require(

@@ -115,6 +115,9 @@ final class SimulatedCluster {
         /** True from a split until the view first shrinks. Only rosters with all their copies here can commit meanwhile. */
         boolean isUnaware;
 
+        /** Whether it may still be unaware, although it has noticed some losses. */
+        boolean hasLostOnlyNewcomers;
+
         /** Whether another side has taken over while this one acted without the database. */
         boolean isOusted;
 
@@ -431,7 +434,10 @@ final class SimulatedCluster {
         }
         world.log("%s lose %s", side.centers, lost);
         // A frozen center may never have seen a newcomer, whose loss then tells it nothing
-        side.isUnaware &= !side.isSettled() && splitAt - lost.startedAt < NEWCOMER_MILLIS;
+        side.hasLostOnlyNewcomers = (side.isUnaware || side.hasLostOnlyNewcomers)
+                && !side.isSettled()
+                && splitAt - lost.startedAt < NEWCOMER_MILLIS;
+        side.isUnaware = false;
         for (Partition partition : side.partitions) {
             if (partition.home == lost || partition.keeper == lost) {
                 partition.home = partition.home == lost ? partition.keeper : partition.home;

@@ -84,6 +84,7 @@ class TurnLoopTests {
         when(client.isWritable()).thenReturn(true);
         when(client.instances().mandate()).then(call -> mandate);
         when(client.instances().process()).thenReturn(PROCESS);
+        when(client.instances().host()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
         when(client.rosters().own()).thenReturn(Set.of(7));
         when(client.rosters().sweep(any())).thenReturn(sweep);
