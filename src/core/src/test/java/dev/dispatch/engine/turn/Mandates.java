@@ -29,6 +29,9 @@ final class Mandates {
 
     private final Set<Side> haveLostDatabase = new HashSet<>();
 
+    /** The instances that were once recorded as voters. */
+    private final Set<SimulatedInstance> haveVoted = new HashSet<>();
+
     private long oustingTerm;
 
     Mandates(WorkerSimulation world) {
@@ -61,6 +64,9 @@ final class Mandates {
         Mandate mandate = instance.mandate();
         if (!mandate.equals(logged.put(instance, mandate))) {
             world.log("%s has %s", instance, mandate);
+        }
+        if (mandate.mayUseStore()) {
+            haveVoted.add(instance);
         }
         if (!world.invariants.wasDivided(world.time.now())) {
             return;
@@ -95,6 +101,10 @@ final class Mandates {
             silent.add(side);
         }
         for (Side other : world.cluster.sides) {
+            if (other != side && term(other) > term(side) && hasOnlyNewcomers(side) && haveActed.remove(side)) {
+                world.log("%s go on without %s, whose voters have ended", other.centers, side.centers);
+                other.partitions.forEach(partition -> world.invariants.goesOnWith(partition));
+            }
             if (other != side
                     && !other.isOusted
                     && term(other) > term(side)
@@ -107,6 +117,11 @@ final class Mandates {
                 other.partitions.forEach(partition -> world.invariants.goesOnWith(partition));
             }
         }
+    }
+
+    /** Nobody waits for such a side, though it may have inherited changes that the store lacks. */
+    private boolean hasOnlyNewcomers(Side side) {
+        return term(side) == 0 && !side.centers.isEmpty() && Collections.disjoint(side.centers, haveVoted);
     }
 
     /** Such a side goes on after a freeze, without the database. */
