@@ -99,6 +99,20 @@ public record History(
         return new History(at, tookMillis, outcome, count, host, message, trace, rest);
     }
 
+    /** The same line with other numbers. */
+    public History with(long otherAt, int otherMillis, int otherCount) {
+        return new History(otherAt, otherMillis, outcome, otherCount, host, message, trace, earlier);
+    }
+
+    /** Whether another line differs only in its numbers. */
+    public boolean isLike(History other) {
+        return outcome == other.outcome
+                && host.equals(other.host)
+                && Objects.equals(message, other.message)
+                && Objects.equals(trace, other.trace)
+                && Objects.equals(earlier, other.earlier);
+    }
+
     public static int length(@Nullable History history) {
         return history == null ? 0 : 1 + length(history.earlier);
     }

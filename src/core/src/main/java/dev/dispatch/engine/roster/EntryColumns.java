@@ -9,17 +9,19 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The columns of a {@link WorkerRoster}, with an index of deadlines. A worker that only sleeps has no object but its name, state and history. */
+/** The columns of a {@link WorkerRoster}, with an index of deadlines. A worker that only sleeps has no object but its name and state. */
 final class EntryColumns extends WorkerColumns {
     private static final int VERSION = 0;
     private static final int LAST_DUE_AT = 1;
     private static final int SCHEDULE = 2;
     private static final int PLANNED_AT = 3;
-    private static final int TERM = 4;
+    private static final int AT_AND_COUNT = 4;
     private static final int TOOK_AND_EDIT = 5;
     private static final int WIDTH = 6;
 
@@ -27,6 +29,38 @@ final class EntryColumns extends WorkerColumns {
     private static final int MAX_DETAILED = 200;
 
     private static final int MAX_EARLIER_LINES = 2_000;
+
+    private static final int SHARED_PASTS = 16;
+
+    /**
+     * The term and history of workers, which most of them share. An object for each turn would make turns a third dearer: it outlives
+     * collections of garbage.
+     *
+     * @param history its first line lacks the numbers of each worker, which are in the columns
+     */
+    private record Past(long term, @Nullable History history) {
+        boolean fits(WorkerEntry entry) {
+            History line = entry.history();
+            return term == entry.term()
+                    && (line == null || history == null
+                            ? line == null && history == null
+                            : line.isLike(history) && Math.abs(line.at() - history.at()) < Integer.MAX_VALUE);
+        }
+
+        /** The numbers of a history that fits. */
+        long atAndCount(@Nullable History line) {
+            return line == null || history == null ? 0 : pack((int) (line.at() - history.at()), line.count());
+        }
+
+        @Nullable
+        History history(long atAndCount, int tookMillis) {
+            return history == null ? null : history.with(history.at() + high(atAndCount), tookMillis, (int) atAndCount);
+        }
+
+        int earlierLines() {
+            return history == null ? 0 : History.length(history.earlier());
+        }
+    }
 
     final DeadlineIndex deadlines = new DeadlineIndex(this::dueAt);
 
@@ -37,7 +71,10 @@ final class EntryColumns extends WorkerColumns {
     private final BitSet running = new BitSet();
     private long[] numbers = {};
     private byte[][] states = {};
-    private @Nullable History[] histories = {};
+    private @Nullable Past[] pasts = {};
+
+    /** A cache, by a hash of term and host. */
+    private final @Nullable Past[] shared = new Past[SHARED_PASTS];
 
     /** The lines of all histories together, besides the first of each. */
     private int earlierLines;
@@ -53,24 +90,27 @@ final class EntryColumns extends WorkerColumns {
 
     WorkerEntry entry(int slot) {
         WorkerEntry whole = eventful[slot];
+        if (whole != null) {
+            return whole;
+        }
         int row = slot * WIDTH;
-        return whole != null
-                ? whole
-                : new WorkerEntry(
-                        states[slot],
-                        numbers[row + VERSION],
-                        numbers[row + LAST_DUE_AT],
-                        (int) (numbers[row + TOOK_AND_EDIT] >> Integer.SIZE),
-                        0,
-                        false,
-                        0,
-                        null,
-                        null,
-                        numbers[row + SCHEDULE],
-                        numbers[row + PLANNED_AT],
-                        (int) numbers[row + TOOK_AND_EDIT],
-                        numbers[row + TERM],
-                        histories[slot]);
+        int tookMillis = high(numbers[row + TOOK_AND_EDIT]);
+        Past past = Objects.requireNonNull(pasts[slot]);
+        return new WorkerEntry(
+                states[slot],
+                numbers[row + VERSION],
+                numbers[row + LAST_DUE_AT],
+                tookMillis,
+                0,
+                false,
+                0,
+                null,
+                null,
+                numbers[row + SCHEDULE],
+                numbers[row + PLANNED_AT],
+                (int) numbers[row + TOOK_AND_EDIT],
+                past.term(),
+                past.history(numbers[row + AT_AND_COUNT], tookMillis));
     }
 
     /** Must also follow each change of {@link #nextTurnAt}. */
@@ -81,28 +121,56 @@ final class EntryColumns extends WorkerColumns {
     }
 
     private void write(int slot, WorkerEntry entry) {
+        History history = entry.history();
         boolean sleeps = entry.attempt() == null
                 && entry.failure() == null
                 && entry.heldUntil() == 0
                 && entry.losses() == 0
-                && !entry.paused();
+                && !entry.paused()
+                && (history == null || history.tookMillis() == entry.tookMillis());
         eventful[slot] = sleeps ? null : entry;
         running.set(slot, entry.attempt() != null);
         states[slot] = entry.state();
-        setHistory(slot, entry.history());
+        Past past = pasts[slot];
+        if (past == null || !past.fits(entry)) {
+            past = pastOf(entry);
+            setPast(slot, past);
+        }
         int row = slot * WIDTH;
         numbers[row + VERSION] = entry.version();
         numbers[row + LAST_DUE_AT] = entry.lastDueAt();
         numbers[row + SCHEDULE] = entry.schedule();
         numbers[row + PLANNED_AT] = entry.plannedAt();
-        numbers[row + TERM] = entry.term();
-        numbers[row + TOOK_AND_EDIT] =
-                ((long) entry.tookMillis() << Integer.SIZE) | Integer.toUnsignedLong(entry.edit());
+        numbers[row + AT_AND_COUNT] = past.atAndCount(history);
+        numbers[row + TOOK_AND_EDIT] = pack(entry.tookMillis(), entry.edit());
     }
 
-    private void setHistory(int slot, @Nullable History history) {
-        earlierLines += Math.max(1, History.length(history)) - Math.max(1, History.length(histories[slot]));
-        histories[slot] = history;
+    private static long pack(int high, int low) {
+        return ((long) high << Integer.SIZE) | Integer.toUnsignedLong(low);
+    }
+
+    private static int high(long packed) {
+        return (int) (packed >> Integer.SIZE);
+    }
+
+    private Past pastOf(WorkerEntry entry) {
+        History history = entry.history();
+        if (history != null && history.earlier() != null) {
+            return new Past(entry.term(), history);
+        }
+        int place = Math.floorMod(Objects.hash(entry.term(), history == null ? "" : history.host()), SHARED_PASTS);
+        Past past = shared[place];
+        if (past == null || !past.fits(entry)) {
+            past = new Past(entry.term(), history);
+            shared[place] = past;
+        }
+        return past;
+    }
+
+    private void setPast(int slot, @Nullable Past past) {
+        Past before = pasts[slot];
+        earlierLines += (past == null ? 0 : past.earlierLines()) - (before == null ? 0 : before.earlierLines());
+        pasts[slot] = past;
     }
 
     int earlierLines() {
@@ -115,6 +183,13 @@ final class EntryColumns extends WorkerColumns {
             return History.Room.ALL;
         }
         return earlierLines < MAX_EARLIER_LINES ? History.Room.FAILURES : History.Room.LITTLE;
+    }
+
+    /** All keys of a worker that only sleeps are zero. */
+    @Override
+    protected IntToLongFunction numbers(String key) {
+        IntToLongFunction ofEntry = super.numbers(key);
+        return slot -> eventful[slot] == null ? 0 : ofEntry.applyAsLong(slot);
     }
 
     @Override
@@ -215,14 +290,14 @@ final class EntryColumns extends WorkerColumns {
     private void allocate(int capacity) {
         numbers = Arrays.copyOf(numbers, capacity * WIDTH);
         states = Arrays.copyOf(states, capacity);
-        histories = Arrays.copyOf(histories, capacity);
+        pasts = Arrays.copyOf(pasts, capacity);
         eventful = Arrays.copyOf(eventful, capacity);
     }
 
     @Override
     protected void clearState(int slot) {
         states[slot] = null;
-        setHistory(slot, null);
+        setPast(slot, null);
         eventful[slot] = null;
         running.clear(slot);
         unlisted.clear(slot);

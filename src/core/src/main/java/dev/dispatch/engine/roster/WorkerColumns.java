@@ -68,7 +68,7 @@ public abstract class WorkerColumns {
 
     private int add(String worker, long enlisted) {
         if (size == name.length) {
-            resize(size + Math.max(MIN_LENGTH, size >> 2));
+            resize(size + Math.max(MIN_LENGTH, size >> 3));
         }
         name[size] = worker;
         enlistedAt[size] = enlisted;
@@ -115,7 +115,7 @@ public abstract class WorkerColumns {
         name[last] = null;
         clearState(last);
         if (name.length > MIN_LENGTH && size < name.length / 4) {
-            resize(size + Math.max(MIN_LENGTH, size >> 2));
+            resize(size + Math.max(MIN_LENGTH, size >> 3));
         }
     }
 

@@ -3,69 +3,83 @@ package dev.dispatch.engine.table;
 import java.util.Arrays;
 
 /**
- * Maps names to slots by open addressing with linear probing: 8 to 16 bytes per name, where a {@code HashMap} takes 60.
- * The names stay in the column which the caller passes.
+ * Maps names to slots by open addressing with linear probing: 5 to 11 bytes per name, where a {@code HashMap} takes 60.
+ * The names stay in the column which the caller passes. Its slots must be dense.
  */
 public final class NameIndex {
     public static final int ABSENT = -1;
 
     private static final int MIN_LENGTH = 16;
 
-    private int[] slots = empty(MIN_LENGTH);
+    /** A slot in the bits of {@link #mask}, and the hash of its name in the others. So a probe rarely reads a wrong name. */
+    private int[] entries = empty(MIN_LENGTH);
+
     private int size;
 
     public int find(String name, String[] names) {
-        return slots[position(name, names)];
+        int entry = entries[position(name, names)];
+        return entry == ABSENT ? ABSENT : entry & mask();
     }
 
     /** Adds a name which must not be present. */
     public void add(int slot, String[] names) {
-        if (2 * (size + 1) > slots.length) {
-            resize(2 * slots.length, names);
+        if (4L * (size + 1) > 3L * entries.length) {
+            resize(2 * entries.length, names);
         }
-        slots[position(names[slot], names)] = slot;
+        put(names[slot], slot, names);
         size++;
     }
 
     public void move(int from, int to, String[] names) {
-        slots[position(names[from], names)] = to;
+        put(names[from], to, names);
     }
 
     /** Removes a name which must be present, and closes the gap in its probe sequence. */
     public void remove(int slot, String[] names) {
         int gap = position(names[slot], names);
-        int mask = slots.length - 1;
-        for (int next = (gap + 1) & mask; slots[next] != ABSENT; next = (next + 1) & mask) {
-            int wanted = hash(names[slots[next]]) & mask;
+        int mask = mask();
+        for (int next = (gap + 1) & mask; entries[next] != ABSENT; next = (next + 1) & mask) {
+            int wanted = hash(names[entries[next] & mask]) & mask;
             if (((next - wanted) & mask) >= ((next - gap) & mask)) {
-                slots[gap] = slots[next];
+                entries[gap] = entries[next];
                 gap = next;
             }
         }
-        slots[gap] = ABSENT;
+        entries[gap] = ABSENT;
         size--;
-        if (slots.length > MIN_LENGTH && 8 * size < slots.length) {
-            resize(slots.length / 2, names);
+        if (entries.length > MIN_LENGTH && 8 * size < entries.length) {
+            resize(entries.length / 2, names);
         }
     }
 
     private void resize(int length, String[] names) {
-        int[] old = slots;
-        slots = empty(length);
+        int[] old = entries;
+        int oldMask = mask();
+        entries = empty(length);
         for (int each : old) {
             if (each != ABSENT) {
-                slots[position(names[each], names)] = each;
+                put(names[each & oldMask], each & oldMask, names);
             }
         }
     }
 
+    private void put(String name, int slot, String[] names) {
+        entries[position(name, names)] = (hash(name) & ~mask()) | slot;
+    }
+
     private int position(String name, String[] names) {
-        int mask = slots.length - 1;
-        int position = hash(name) & mask;
-        while (slots[position] != ABSENT && !names[slots[position]].equals(name)) {
-            position = (position + 1) & mask;
+        int mask = mask();
+        int hash = hash(name);
+        for (int position = hash & mask; ; position = (position + 1) & mask) {
+            int entry = entries[position];
+            if (entry == ABSENT || (((entry ^ hash) & ~mask) == 0 && names[entry & mask].equals(name))) {
+                return position;
+            }
         }
-        return position;
+    }
+
+    private int mask() {
+        return entries.length - 1;
     }
 
     private static int hash(String name) {

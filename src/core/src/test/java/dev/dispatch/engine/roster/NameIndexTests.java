@@ -71,7 +71,7 @@ class NameIndexTests {
     /** The slots that the columns and the index have room for together. */
     private static int capacity(WorkerColumns workers) {
         Object index = Objects.requireNonNull(ReflectionTestUtils.getField(workers, "index"));
-        int[] slots = (int[]) Objects.requireNonNull(ReflectionTestUtils.getField(index, "slots"));
+        int[] slots = (int[]) Objects.requireNonNull(ReflectionTestUtils.getField(index, "entries"));
         return workers.name.length + slots.length;
     }
 }
