@@ -108,7 +108,7 @@ public abstract class Roster {
     protected void addMerged(Roster side) {}
 
     /** Called before a command removes a worker. */
-    protected void beforeTermination(int slot) {}
+    protected void beforeTermination(int slot, long now) {}
 
     public int size() {
         return workers.size();
@@ -280,7 +280,7 @@ public abstract class Roster {
         }
         List<Integer> slots = selection.slots(workers);
         for (int slot : slots) {
-            beforeTermination(slot);
+            beforeTermination(slot, now);
             end(slot, Tombstone.Cause.TERMINATED, Math.max(now, workers.enlistedAt[slot]));
         }
         // afterwards, because an empty roster may get no other command that would drop what is over the limit

@@ -52,7 +52,7 @@ public final class WorkerRoster extends Roster {
     public static final long MERGED_TURNS_MILLIS = 30_000;
 
     /** The heap for one copy of a worker that has taken a turn, without its name and state, and for a trace or a failure. */
-    private static final int WORKER_BYTES = 170 + History.LINE_BYTES;
+    private static final int WORKER_BYTES = 170;
 
     private static final int ENTRY_BYTES = 150;
 
@@ -314,7 +314,8 @@ public final class WorkerRoster extends Roster {
     }
 
     @Override
-    protected void beforeTermination(int slot) {
+    protected void beforeTermination(int slot, long now) {
+        keepWait(slot, now);
         traces.remove(workers.name[slot]);
         Attempt attempt = workers.entry(slot).attempt();
         if (attempt != null) {
@@ -527,6 +528,7 @@ public final class WorkerRoster extends Roster {
             workers.set(slot, isStarved ? entry : entry.held(now + HOLD_MILLIS));
             return entry.attempt() != null ? Update.BUSY : Update.OUTDATED;
         }
+        keepWait(slot, now);
         change(slot, entry.updated(state, isEqual, next, nextVersion(entry, now)), next.at(), true);
         processed.record(command, 1, now);
         return Update.MADE;
@@ -578,10 +580,18 @@ public final class WorkerRoster extends Roster {
                         ? Math.min(next, now)
                         : entry.attempt().dueAt() - 1;
             }
+            keepWait(slot, now);
             change(slot, entry.steered(steering == Steering.PAUSE, nextVersion(entry, now)), next, true);
             steered++;
         }
         return processed.record(command, steered, now);
+    }
+
+    /** Called before a change that ends the wait of a turn, which would else vanish from the activity. */
+    private void keepWait(int slot, long now) {
+        if (workers.dueSince(slot) < now - Activity.OVERDUE_MILLIS) {
+            activity.waited(workers.dueSince(slot), now, false);
+        }
     }
 
     /**
@@ -671,7 +681,7 @@ public final class WorkerRoster extends Roster {
             WorkerEntry entry = workers.entry(slot);
             boolean awaitsSave = isUnsaved.test(name);
             boolean isBlocked = awaitsSave
-                    || orphans.containsKey(name)
+                    || (!orphans.isEmpty() && orphans.containsKey(name))
                     || (entry.isSuspect() && (++suspects > 1 || !request.takesSuspect()));
             if (!isBlocked && due.size() < request.limit()) {
                 long token = exchange.firstToken() + due.size();
@@ -684,7 +694,7 @@ public final class WorkerRoster extends Roster {
                                 exchange.host(),
                                 workers.nextTurnAt[slot],
                                 now,
-                                traces.get(name))));
+                                traces.isEmpty() ? null : traces.get(name))));
                 due.add(workers.saved(slot));
                 continue;
             }

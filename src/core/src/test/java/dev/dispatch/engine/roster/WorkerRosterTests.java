@@ -154,6 +154,21 @@ class WorkerRosterTests {
     }
 
     @Test
+    void backlogOfPastMinutesOutlastsACommand() {
+        enlist("Ada", "Bob", "Cid");
+        now = 150_000;
+        List<Activity.Minute> before =
+                Survey.minutes(List.of(roster.survey(now)), now).subList(0, 59);
+
+        roster.steer(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), WorkerRoster.Steering.RUN, now);
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
+        roster.update(UUID.randomUUID(), "Cid", 1_000, task("Cid").revision(), state("x"), false, due(now), now);
+
+        assertThat(roster.survey(now).overdue()).isZero();
+        assertThat(Survey.minutes(List.of(roster.survey(now)), now)).containsAll(before);
+    }
+
+    @Test
     void backlogAndLatenessShowInTheMinutesInWhichNoTurnCouldBegin() {
         enlist("Ada", "Bob", "Cid");
         now = 150_000;
