@@ -33,7 +33,9 @@ public final class Quorum {
     /** The terms of an epoch follow those of the one before, however many losses that had. */
     static final long TERMS_PER_EPOCH = 1_000_000;
 
-    private static final long IDLE_MILLIS = 500;
+    /** Each heartbeat causes a step before this time is over, unless the database hangs. */
+    private static final long IDLE_MILLIS = 1_500;
+
     private static final long RETRY_MILLIS = 50;
 
     /** How long calls wait for the database to decide, and how long the oldest member has to record a change. */
@@ -261,7 +263,7 @@ public final class Quorum {
                 && together.contains(self)) {
             begin(next, isMajority);
         }
-        return term == 0 || next != null ? RETRY_MILLIS : IDLE_MILLIS;
+        return term == 0 || next != null || isUntold || pending != null ? RETRY_MILLIS : IDLE_MILLIS;
     }
 
     private void noteWhetherApart(Set<UUID> together, boolean isMajority) {

@@ -1,8 +1,11 @@
 package dev.dispatch.engine.registry;
 
-import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.partition.MigrationListener;
+import com.hazelcast.partition.MigrationState;
+import com.hazelcast.partition.ReplicaMigrationEvent;
 import dev.dispatch.engine.cluster.FreezeDetector;
 import dev.dispatch.engine.cluster.Instances;
 import java.time.InstantSource;
@@ -15,7 +18,8 @@ import org.springframework.util.ErrorHandler;
 
 /** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
 public final class ClusterWatch {
-    private static final long PAUSE_MILLIS = 100;
+    /** Only mends: events announce the changes that turns wait for. */
+    private static final long PAUSE_MILLIS = 500;
 
     /** One change announces more, as rosters move one after the other. */
     private static final long ALERT_PAUSE_MILLIS = 10;
@@ -32,7 +36,7 @@ public final class ClusterWatch {
 
     private List<Object> seen = List.of();
     private long clockOffset;
-    private long changedAt;
+    private volatile long changedAt;
     private volatile boolean isStopped;
 
     public ClusterWatch(RosterClient client, InstantSource clock, BooleanSupplier isSuspended) {
@@ -50,13 +54,51 @@ public final class ClusterWatch {
         Thread thread = new Thread(() -> watch.run(failures), "cluster-watch");
         thread.setDaemon(true);
         thread.start();
-        member.getCluster().addMembershipListener(new MembershipAdapter() {
+        watch.listen(member, () -> LockSupport.unpark(thread));
+        return watch;
+    }
+
+    private void listen(HazelcastInstance member, Runnable wake) {
+        Runnable alert = () -> {
+            changedAt = millis();
+            wake.run();
+        };
+        member.getCluster().addMembershipListener(new MembershipListener() {
+            @Override
+            public void memberAdded(MembershipEvent event) {
+                alert.run();
+            }
+
             @Override
             public void memberRemoved(MembershipEvent event) {
-                LockSupport.unpark(thread);
+                alert.run();
             }
         });
-        return watch;
+        member.getPartitionService().addMigrationListener(new MigrationListener() {
+            @Override
+            public void migrationStarted(MigrationState state) {
+                alert.run();
+            }
+
+            @Override
+            public void migrationFinished(MigrationState state) {
+                alert.run();
+            }
+
+            @Override
+            public void replicaMigrationCompleted(ReplicaMigrationEvent event) {
+                alert.run();
+            }
+
+            @Override
+            public void replicaMigrationFailed(ReplicaMigrationEvent event) {
+                alert.run();
+            }
+        });
+    }
+
+    private long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(client.nanoTime().getAsLong());
     }
 
     public void stop() {
@@ -89,7 +131,7 @@ public final class ClusterWatch {
         Instances instances = client.instances();
         List<Object> present = List.of(
                 client.rosters().own(), instances.present(), instances.mandate(), client.isWritable(), isSuspended());
-        long now = TimeUnit.NANOSECONDS.toMillis(client.nanoTime().getAsLong());
+        long now = millis();
         long offset = clock.millis() - now;
         if (!present.equals(seen) || Math.abs(offset - clockOffset) > CLOCK_STEP_MILLIS) {
             loops.forEach(Runnable::run);

@@ -28,6 +28,10 @@ public final class StoreLoop {
     public static final long DONE = -1;
 
     private static final long PAUSE_MILLIS = 400;
+
+    /** A step of an application costs several statements. If steps are quick, they are this far apart; a change still waits under a second. */
+    private static final long PERIOD_MILLIS = 800;
+
     private static final long PAUSE_IF_AWAITED_MILLIS = 20;
     private static final long STANDBY_MILLIS = 50;
     private static final long MIN_BACKOFF_MILLIS = 500;
@@ -58,7 +62,7 @@ public final class StoreLoop {
     private long checkedAt;
     private int lastAttempts;
     private volatile long progressAt;
-    private volatile long pauseMillis = PAUSE_MILLIS;
+    private volatile boolean isAwaited;
     private volatile boolean isStopping;
     private volatile @Nullable OutboxRelay outbox;
     private volatile boolean isWoken;
@@ -108,7 +112,7 @@ public final class StoreLoop {
      * @param isAwaited whether callers wait for the store
      */
     public void serve(Map<String, Rosters> kinds, boolean isAwaited) {
-        pauseMillis = isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+        this.isAwaited = isAwaited;
         if (isAwaited && !table.replaysTurns()) {
             holdRejected();
         }
@@ -286,7 +290,7 @@ public final class StoreLoop {
         rosters.retryRejected(isLast);
         boolean hasMore = rosters.saveNext(unsaved, this::isCheckDue);
         isRestoringRows &= !rosters.stale.isEmpty();
-        long pause = hasMore ? 0 : pauseMillis;
+        long pause = hasMore ? 0 : pauseAfter(start);
         OutboxRelay relay = outbox;
         if (isLast || relay == null || !(isWoken || relay.isDue())) {
             return pause;
@@ -294,6 +298,14 @@ public final class StoreLoop {
         isWoken = false;
         boolean isOutdated = !missing.isEmpty() || unsaved.values().stream().anyMatch(changes -> changes.waiting() > 0);
         return Math.min(pause, relay.apply(rosters.withoutHeld(isOutdated ? rosters.findUnsaved(own, 0) : unsaved)));
+    }
+
+    private long pauseAfter(long start) {
+        if (isAwaited) {
+            return PAUSE_IF_AWAITED_MILLIS;
+        }
+        long took = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - start);
+        return table.replaysTurns() ? PAUSE_MILLIS : Math.max(PAUSE_MILLIS, PERIOD_MILLIS - 2 * took);
     }
 
     private boolean isCheckDue() {
