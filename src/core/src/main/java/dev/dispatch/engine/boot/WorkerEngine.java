@@ -76,9 +76,10 @@ final class WorkerEngine
     private static final Duration DRAIN = Duration.ofSeconds(10);
 
     /** How long a stopping instance takes turns while its rosters move away. */
-    private static final Duration MOVE = Duration.ofMillis(2_500);
+    private static final Duration MOVE = Duration.ofSeconds(8);
 
-    private static final Duration MOVE_BEGINS = Duration.ofMillis(500);
+    /** Rosters that begin to move later do so without turns, so that the stop ends in time. */
+    private static final Duration MOVE_BEGINS = Duration.ofSeconds(2);
 
     /** Turns get this time to end after they are interrupted. */
     private static final Duration INTERRUPTION = Duration.ofSeconds(2);
@@ -384,7 +385,11 @@ final class WorkerEngine
     private boolean awaitTurnsEnded(Duration timeout, Drain drain) {
         // Too few instances accept no result, so the turns would be repeated anyway
         BooleanSupplier isUseful = instances()::areEnough;
-        if (await(() -> haveTurnsEnded() || drain.isMoving(), MOVE_BEGINS, isUseful) && !haveTurnsEnded()) {
+        Duration first = timeout.compareTo(MOVE_BEGINS) < 0 ? timeout : MOVE_BEGINS;
+        if (!await(() -> haveTurnsEnded() || drain.isMoving(), first, isUseful)) {
+            return await(this::haveTurnsEnded, timeout.minus(first), isUseful);
+        }
+        if (!haveTurnsEnded()) {
             kinds.values().forEach(KindRunner::resumeTurns);
             await(() -> !drain.isMoving(), MOVE, isUseful);
             kinds.values().forEach(KindRunner::endTurns);

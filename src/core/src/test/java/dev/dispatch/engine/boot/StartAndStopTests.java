@@ -8,6 +8,9 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.OutOfMemoryHandlerHelper;
+import com.hazelcast.internal.partition.MigrationInfo;
+import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
+import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.cluster.Instance;
@@ -229,6 +232,37 @@ class StartAndStopTests {
         stop.join();
         assertThat(reports(heir).stream()).extracting(Status::state).containsExactly(1);
         assertThat(REPORTING).containsExactly("old");
+    }
+
+    @Test
+    void stoppingInstanceTakesTurnsWhileItsWorkersMoveAway() {
+        String withoutBackups = "--dispatch.cluster.backups=0";
+        ConfigurableApplicationContext old = start(PATIENT, OFTEN, withoutBackups, "--instance=old");
+        reports(old).enlist("Report", 0);
+        await().until(() -> !REPORTING.isEmpty());
+        HazelcastInstance heir = member(start(OFTEN, withoutBackups, "--instance=new"));
+        await().until(() -> !heir.getCluster().getLocalMember().isLiteMember()
+                && heir.getPartitionService().isClusterSafe());
+        jobs(old).enlist(many(200, ""));
+
+        Semaphore moves = new Semaphore(0);
+        ((InternalPartitionServiceImpl) Accessors.getPartitionService(heir))
+                .setMigrationInterceptor(new MigrationInterceptor() {
+                    @Override
+                    public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {
+                        moves.acquireUninterruptibly();
+                    }
+                });
+
+        try {
+            inThread(old::close);
+            await().until(moves::hasQueuedThreads);
+            TURNS.clear();
+
+            await().until(() -> TURNS.stream().filter("old"::equals).count() > 200);
+        } finally {
+            moves.release(1_000);
+        }
     }
 
     @Test
