@@ -27,14 +27,15 @@ export function showActions(kind, target, refresh) {
 }
 
 export async function act(kind, action, target) {
-  if (acting) return;
+  if (acting) return report("Another action is still under way.", "warning");
   const { verb, done, consequence } = ACTIONS[action];
   const ends = action === "terminate";
   const question = `${verb} ${target.description}?`;
   if ((ends || target.alwaysAsks) && !(await ask(question, ends ? `${consequence} ${retention(kind)}` : consequence, verb))) return;
   acting = true;
-  report("");
+    report("Working…");
   try {
+    if (ends) await target.requireNoMore?.();
     let changed = 0;
     for (const body of target.bodies) changed += (await post(`${pathOf(kind.name)}/${action}`, body)).workers;
     if (ends) target.terminated?.();

@@ -47,22 +47,26 @@ export function stateEditor(kindName, name, refresh) {
     $("#draft").focus();
   };
   $("#discard").onclick = close;
+  // After a conflict, the second click of a double click would overwrite
+  $("#save").addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
   $("#editor").onsubmit = async (event) => {
     event.preventDefault();
     if (!isEnabled($("#save"))) return;
     const [draft, state] = [origin, $("#draft").value];
     enable($("#save"), false);
+    $("#draft").readOnly = true;
     showRefusal("", false);
     try {
       await post(`${pathOf(kindName)}/edit`, { name, revision: (overwrites() ? worker : draft).revision, state });
       report("Saved the state.", "success");
-      if ($("#draft").value === state) close(); // else the user has typed on
+      close();
     } catch (problem) {
       draft.conflict ||= problem.status === 409;
       const isUnknown = problem.status === 0 || problem.status >= 500;
       showRefusal(`${isUnknown ? "The state may not be saved" : "Not saved"}. ${problem.message}`, problem.status === 400);
     }
     enable($("#save"), true);
+    $("#draft").readOnly = false;
     refresh();
   };
   addEventListener("beforeunload", (event) => origin && $("#draft").value !== origin.text && event.preventDefault());

@@ -1,6 +1,6 @@
 // The workers of a kind, living or ended: filters, search, order, pages and selection
 import { report, showActions } from "./actions.js";
-import { get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
+import { Problem, get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
 import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
 import { TONES, count, end, nextTurn, number, past, retention, summary } from "./texts.js";
 
@@ -153,8 +153,14 @@ export function workerList(kindName, refresh) {
       label: (verb) => `${verb} all ${number(total)}${conditions.length ? " matching" : ""}`,
       description: (conditions.length ? "" : "all ") + description(),
       bodies: [conditions.length ? Object.fromEntries(conditions) : { all: true }],
-      allows: () => total > 0,
+      // Other workers run by the time of the call
+      allows: (action) => total > 0 && !(action === "terminate" && filter.status === "running"),
       alwaysAsks: true,
+      // An outage that begins while the dialog is open must not end all workers
+      async requireNoMore() {
+        const present = (filter.status || filter.cause) && (await get(pathOf(kindName) + queryOf({ ...filter, size: 1 }))).page.totalElements;
+        if (present > total) throw new Problem(409, `${number(present)} match by now.`);
+      },
     };
   }
 

@@ -45,7 +45,8 @@ export function showInstances({ centers, others, store }, refresh) {
     write(button, verb);
     button.ariaLabel = `${verb} ${host}`;
     button.hidden = !id || state === "LEAVING" || (centers.length === 1 && verb === "Drain");
-    button.onclick = () => post(`centers/${id}/${verb.toLowerCase()}`, {}).then(
+    // The second click of a double click could undo the first
+    button.onclick = ({ detail }) => detail > 1 ? undefined : post(`centers/${id}/${verb.toLowerCase()}`, {}).then(
       () => report(`${doing} ${host}.`, "success"),
       (problem) => report(problem.message, "failure"),
     ).finally(refresh);

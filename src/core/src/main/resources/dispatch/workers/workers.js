@@ -26,9 +26,12 @@ async function load() {
   write($("#alone"), instances.warning ?? "", "warning");
   if (!kindName) showInstances(instances, refresh);
   // The page of a worker shows no counts, and a search that is being typed needs no new ones
-  if (!kinds || !workerName) kinds = await get("workers", REFRESH_MILLIS / 2);
+  const find = () => kinds?.find((each) => each.name === kindName);
+  const wasMissing = kinds && kindName && !find();
+  if (!workerName || !find()) kinds = await get("workers", REFRESH_MILLIS / 2);
   if (!kindName) return () => showKinds(kinds);
-  const kind = kinds.find((each) => each.name === kindName);
+  const kind = find();
+  if (kind && wasMissing) write($("#missing"), ""); // an instance of the former version has answered before
   return kind ? loadPage(kind) : () => write($("#missing"), "This application has no such kind of workers.");
 }
 

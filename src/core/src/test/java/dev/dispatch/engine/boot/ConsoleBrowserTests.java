@@ -8,14 +8,12 @@ import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.DeviceApplication.Report;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,10 +42,7 @@ class ConsoleBrowserTests {
 
     @BeforeEach
     void terminateAll() {
-        engine.kinds()
-                .values()
-                .forEach(kind -> kind.rosters()
-                        .terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis()));
+        DeviceApplication.terminateAll(application);
     }
 
     @AfterAll
@@ -216,6 +211,22 @@ class ConsoleBrowserTests {
     }
 
     @Test
+    void terminationIsRefusedIfMoreWorkersFailThanWereConfirmed() {
+        devices.enlist("Ada", BROKEN);
+        try (Browser browser = open("/workers/devices?status=failing")) {
+            browser.awaitText("[data-action=terminate]", "Terminate all 1 matching");
+            browser.click("[data-action=terminate]");
+            devices.enlist("Bob", BROKEN);
+            browser.awaitText("#matching", "2 failing workers");
+
+            browser.click("#confirm");
+
+            browser.awaitText("#outcome", "Could not terminate 1 failing worker. 2 match by now.");
+            assertThat(devices.stream()).hasSize(2);
+        }
+    }
+
+    @Test
     void keyboardReadsTheMinutesOfAChart() {
         enlist("Ada");
         try (Browser browser = open("/workers/devices")) {
@@ -269,6 +280,11 @@ class ConsoleBrowserTests {
             browser.awaitText("#state", "10.9.0.8");
             browser.click("#save");
             browser.awaitText("#save", "Overwrite");
+            browser.run(
+                    "document.querySelector('#save').dispatchEvent(new MouseEvent('click', { detail: 2, cancelable: true }))");
+            assertThat(browser.shows("#refusal:not(:empty)"))
+                    .as("a double click saves once")
+                    .isTrue();
             assertThat(devices.find("Ada").map(Status::state)).contains(other);
 
             browser.click("#save");

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
@@ -10,6 +12,7 @@ import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -66,6 +69,13 @@ class DeviceApplication {
     @SuppressWarnings("unchecked") // the name of a bean says its kind
     static <S> Workers<S> workers(ApplicationContext application, String kind) {
         return application.getBean(kind + "Workers", Workers.class);
+    }
+
+    static void terminateAll(ApplicationContext application) {
+        for (KindRunner<?> kind :
+                application.getBean(WorkerEngine.class).kinds().values()) {
+            kind.rosters().terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
+        }
     }
 
     /** Opens a page of the console by way of the login form. */

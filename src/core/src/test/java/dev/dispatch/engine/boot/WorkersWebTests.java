@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication.Device;
-import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import java.net.URI;
@@ -54,10 +53,7 @@ class WorkersWebTests {
 
     @BeforeEach
     void terminateAll() {
-        engine.kinds()
-                .values()
-                .forEach(kind -> kind.rosters()
-                        .terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis()));
+        DeviceApplication.terminateAll(application);
     }
 
     @AfterAll
@@ -83,9 +79,11 @@ class WorkersWebTests {
         devices.enlist("Cid", BROKEN);
         devices.pause("Bob");
 
-        await().untilAsserted(() -> assertThat(call("GET", API)).bodyJson().isLenientlyEqualTo("""
-                [{"name": "devices", "workers": 3, "failing": 1, "paused": 1, "timeoutMillis": 60000},
-                 {"name": "reports", "workers": 0, "failing": 0, "paused": 0, "timeoutMillis": 100}]"""));
+        await().untilAsserted(() -> assertThat(call("GET", API)).bodyJson().isStrictlyEqualTo("""
+                [{"name": "devices", "workers": 3, "failing": 1, "paused": 1, "timeoutMillis": 60000,
+                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000},
+                 {"name": "reports", "workers": 0, "failing": 0, "paused": 0, "timeoutMillis": 100,
+                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000}]"""));
         assertThat(get(DEVICES + "?sort=failures,desc").at("/content/0/name").stringValue())
                 .isEqualTo("Cid");
     }
@@ -97,7 +95,7 @@ class WorkersWebTests {
         JsonNode ada = get(DEVICES + "/Ada");
 
         assertThat(ada.propertyNames())
-                .contains(
+                .containsExactlyInAnyOrder(
                         "name",
                         "state",
                         "center",
@@ -107,7 +105,16 @@ class WorkersWebTests {
                         "paused",
                         "failures",
                         "lastOutcome",
-                        "lastFailure");
+                        "lastFailure",
+                        "host",
+                        "turns",
+                        "ended",
+                        "schedule",
+                        "unreadable",
+                        "stateText",
+                        "revision",
+                        "stackTrace",
+                        "attempts");
         assertThat(Instant.parse(ada.get("enlistedAt").stringValue())).isBeforeOrEqualTo(Instant.now());
         assertThat(ada.get("state").propertyNames()).contains("poll_count");
     }
