@@ -33,15 +33,17 @@ export async function act(kind, action, target) {
   const question = `${verb} ${target.description}?`;
   if ((ends || target.alwaysAsks) && !(await ask(question, ends ? `${consequence} ${retention(kind)}` : consequence, verb))) return;
   acting = true;
-    report("Working…");
+  report("Working…");
+  let isSent = false;
   try {
     if (ends) await target.requireNoMore?.();
+    isSent = true;
     let changed = 0;
     for (const body of target.bodies) changed += (await post(`${pathOf(kind.name)}/${action}`, body)).workers;
     if (ends) target.terminated?.();
     report(`${done} ${count(changed, "worker")}.`, changed ? "success" : "warning");
   } catch (problem) {
-    const doubt = problem.status === 0 || problem.status >= 500 ? " Some workers may have changed." : "";
+    const doubt = isSent && (problem.status === 0 || problem.status >= 500) ? " Some workers may have changed." : "";
     report(`Could not ${action} ${target.description}. ${problem.message}${doubt}`, "failure");
   }
   acting = false;

@@ -25,9 +25,9 @@ async function load() {
   const instances = await get("centers", kindName ? WARNING_MILLIS : 0);
   write($("#alone"), instances.warning ?? "", "warning");
   if (!kindName) showInstances(instances, refresh);
-  // The page of a worker shows no counts, and a search that is being typed needs no new ones
   const find = () => kinds?.find((each) => each.name === kindName);
   const wasMissing = kinds && kindName && !find();
+  // The page of a worker shows no counts, and a search that is being typed needs no new ones
   if (!workerName || !find()) kinds = await get("workers", REFRESH_MILLIS / 2);
   if (!kindName) return () => showKinds(kinds);
   const kind = find();

@@ -18,8 +18,11 @@ import org.springframework.util.ErrorHandler;
 
 /** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
 public final class ClusterWatch {
-    /** Only mends: events announce the changes that turns wait for. */
+    /** Events announce members and moves of rosters. Only the poll notices a new mandate, a freeze or a step of the clock. */
     private static final long PAUSE_MILLIS = 500;
+
+    /** A pause adds to the length of a freeze, so it must be short beside the time that detects a failure. */
+    private static final int POLLS_PER_DETECTION = 16;
 
     /** One change announces more, as rosters move one after the other. */
     private static final long ALERT_PAUSE_MILLIS = 10;
@@ -139,6 +142,9 @@ public final class ClusterWatch {
             clockOffset = offset;
             changedAt = now;
         }
-        return now - changedAt < ALERT_MILLIS ? ALERT_PAUSE_MILLIS : PAUSE_MILLIS;
+        long detection = client.properties().cluster().failureDetection().toMillis();
+        return now - changedAt < ALERT_MILLIS
+                ? ALERT_PAUSE_MILLIS
+                : Math.min(PAUSE_MILLIS, detection / POLLS_PER_DETECTION);
     }
 }

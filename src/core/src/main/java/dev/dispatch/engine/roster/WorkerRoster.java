@@ -589,7 +589,8 @@ public final class WorkerRoster extends Roster {
 
     /** Called before a change that ends the wait of a turn, which would else vanish from the activity. */
     private void keepWait(int slot, long now) {
-        if (workers.dueSince(slot) < now - Activity.OVERDUE_MILLIS) {
+        // The versions of an outnumbered side stay old, and so does the wait
+        if (!isOutnumbered && workers.dueSince(slot) < now - Activity.OVERDUE_MILLIS) {
             activity.waited(workers.dueSince(slot), now, false);
         }
     }

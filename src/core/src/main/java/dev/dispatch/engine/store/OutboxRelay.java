@@ -38,7 +38,7 @@ public final class OutboxRelay {
 
     static final int PAGE = 500;
 
-    /** How soon rows are found whose process has ended between the commit and the wake-up call. */
+    /** The first step of the loop after this time finds rows whose process has ended between the commit and the wake-up call. */
     private static final long POLL_MILLIS = 1_000;
 
     /** How soon a row is tried again whose worker was busy. */
