@@ -41,10 +41,12 @@ final class EntryColumns extends WorkerColumns {
     private record Past(long term, @Nullable History history) {
         boolean fits(WorkerEntry entry) {
             History line = entry.history();
+            if (line == null || history == null) {
+                return term == entry.term() && line == null && history == null;
+            }
             return term == entry.term()
-                    && (line == null || history == null
-                            ? line == null && history == null
-                            : line.isLike(history) && Math.abs(line.at() - history.at()) < Integer.MAX_VALUE);
+                    && line.isLike(history)
+                    && Math.abs(line.at() - history.at()) < Integer.MAX_VALUE;
         }
 
         /** The numbers of a history that fits. */

@@ -254,8 +254,8 @@ class StartAndStopTests {
                     }
                 });
 
+        CompletableFuture<Void> stop = inThread(old::close);
         try {
-            inThread(old::close);
             await().until(moves::hasQueuedThreads);
             TURNS.clear();
 
@@ -263,6 +263,8 @@ class StartAndStopTests {
         } finally {
             moves.release(1_000);
         }
+        REPORTS.release(1_000);
+        stop.join();
     }
 
     @Test
