@@ -44,9 +44,9 @@ class QuorumTests {
         UUID self = new UUID(0, 1);
         UUID asked = new UUID(0, 2);
         Voters voters = new Voters(1, Set.of(self, asked, new UUID(0, 3)));
-        AtomicReference<Map<UUID, Peer>> members =
-                new AtomicReference<>(Map.of(self, new Peer(self, true), asked, new Peer(asked, true)));
-        Stance answer = new Stance(asked, 0, voters, List.of(), members.get().keySet(), true, false, 0);
+        Map<UUID, Peer> both = Map.of(self, new Peer(self, true), asked, new Peer(asked, true));
+        AtomicReference<Map<UUID, Peer>> members = new AtomicReference<>(both);
+        Stance answer = new Stance(asked, 0, voters, List.of(), both.keySet(), true, false, 0);
 
         try (SimulatedTable table = new SimulatedTable()) {
             Quorum quorum = quorum(self, table, members::get, answer);
