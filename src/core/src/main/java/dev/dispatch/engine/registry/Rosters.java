@@ -133,8 +133,11 @@ public class Rosters {
     }
 
     /** Records that this instance has saved a roster, and answers whether this was recorded; see {@link Roster#markSaved}. */
-    public CompletionStage<@Nullable Boolean> markSaved(int key, long position, boolean all) {
-        return submit(key, new RosterCommand.MarkSaved(instances.self().id(), position, all));
+    public CompletionStage<@Nullable Boolean> markSaved(int key, long term, long position, boolean all) {
+        return submit(
+                key,
+                WorkerCommand.InTerm.of(
+                        term, new RosterCommand.MarkSaved(instances.self().id(), position, all)));
     }
 
     /** Whether rosters are loaded from a store, and saved in it. */

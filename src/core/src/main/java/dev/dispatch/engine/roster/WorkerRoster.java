@@ -372,6 +372,9 @@ public final class WorkerRoster extends Roster {
     public int enlist(UUID command, Results newcomers, long now) {
         Map<String, Result> byName = new LinkedHashMap<>();
         newcomers.forEach(each -> byName.putIfAbsent(each.name(), each));
+        if (processed.answerTo(command, now) != null) {
+            byName.keySet().forEach(name -> confirm(workers.find(name)));
+        }
         return enlist(command, byName.keySet(), now, (name, at) -> {
             Result given = Objects.requireNonNull(byName.get(name));
             if (given.trace() != null) {
@@ -514,10 +517,11 @@ public final class WorkerRoster extends Roster {
             boolean isEqual,
             Deadline next,
             long now) {
+        int slot = workers.find(name);
         if (processed.answerTo(command, now) != null) {
+            confirm(slot);
             return Update.MADE;
         }
-        int slot = workers.find(name);
         if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
             return Update.OUTDATED;
         }
@@ -565,6 +569,7 @@ public final class WorkerRoster extends Roster {
     public int steer(UUID command, WorkerSelection selection, Steering steering, long now) {
         Integer answer = processed.answerTo(command, now);
         if (answer != null) {
+            selection.slots(workers).forEach(this::confirm);
             return answer;
         }
         int steered = 0;
@@ -585,6 +590,17 @@ public final class WorkerRoster extends Roster {
             steered++;
         }
         return processed.record(command, steered, now);
+    }
+
+    /**
+     * Has a worker count as changed in the present term, since a turn or the answer to a repeated command relies on its state. A change
+     * from just before the term would else lose a merge against one that another side has never acknowledged.
+     */
+    private void confirm(int slot) {
+        WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);
+        if (entry != null && entry.term() < lineage.term()) {
+            workers.set(slot, entry.changedIn(lineage.term(), entry.history()));
+        }
     }
 
     /** Called before a change that ends the wait of a turn, which would else vanish from the activity. */
@@ -696,6 +712,7 @@ public final class WorkerRoster extends Roster {
                                 workers.nextTurnAt[slot],
                                 now,
                                 traces.isEmpty() ? null : traces.get(name))));
+                confirm(slot);
                 due.add(workers.saved(slot));
                 continue;
             }

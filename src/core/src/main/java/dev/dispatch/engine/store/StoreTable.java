@@ -40,6 +40,11 @@ public interface StoreTable {
 
     default void release() {}
 
+    /** The term of the cluster at {@link #acquire}; 0 if it has none. */
+    default long term() {
+        return 0;
+    }
+
     /** Whether {@link #acquire} will fail until the instances can reach each other or the database. */
     default boolean isDenied() {
         return false;

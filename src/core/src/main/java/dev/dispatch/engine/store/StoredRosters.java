@@ -342,7 +342,8 @@ final class StoredRosters {
 
     private void write(Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
         // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
-        // A command that changes nothing reaches the backups after the changes
+        // This command reaches the backups after the changes. It also keeps the term of a roster from being below that
+        // of its rows
         askAll(workers, (id, unused) -> markSaved(id, 0, false));
         Map<Row, String> rejections = table.save(workers, receipts);
         Set<Name> refused = new HashSet<>();
@@ -382,7 +383,9 @@ final class StoredRosters {
     }
 
     private CompletionStage<Boolean> markSaved(RosterId id, long position, boolean all) {
-        return rosters(id.kind()).markSaved(id.key(), position, all).thenApply(Boolean.TRUE::equals);
+        return rosters(id.kind())
+                .markSaved(id.key(), table.term(), position, all)
+                .thenApply(Boolean.TRUE::equals);
     }
 
     /** Rosters that are not loaded have no answer. */

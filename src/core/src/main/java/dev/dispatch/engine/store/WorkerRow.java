@@ -34,7 +34,8 @@ final class WorkerRow {
 
     private WorkerRow() {}
 
-    static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
+    /** A save confirms a change in its own {@code term}, as the change may be from just before. */
+    static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker, long term) {
         WorkerEntry entry = WorkerEntry.of(worker);
         WorkerEntry.Failure failure = entry.failure();
         String exact = new String(entry.state(), StandardCharsets.UTF_8);
@@ -60,7 +61,7 @@ final class WorkerRow {
             entry.schedule(),
             entry.plannedAt() == Roster.NEVER ? null : entry.plannedAt(),
             entry.edit(),
-            entry.term(),
+            Math.max(entry.term(), term),
             state.equals(exact) ? null : exact,
             worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? 1 : 0,
             failure == null ? 0 : failure.cause(),

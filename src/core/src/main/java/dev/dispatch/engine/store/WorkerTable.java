@@ -147,6 +147,11 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     @Override
+    public long term() {
+        return held.term();
+    }
+
+    @Override
     public void release() {
         held = Mandate.ALWAYS;
     }
@@ -311,7 +316,7 @@ class WorkerTable extends Database implements StoreTable {
                 workers,
                 batchSize(),
                 UPSERT.expiringBefore(expiredBefore),
-                row -> WorkerRow.values(row.roster(), row.worker()),
+                row -> WorkerRow.values(row.roster(), row.worker(), term()),
                 (jdbc, rows) -> Outbox.delete(jdbc, rows.stream().flatMap(applied)));
         // Left are the rows that found no worker, and those of rejected workers, which must not be applied again
         Set<Receipt> rest =

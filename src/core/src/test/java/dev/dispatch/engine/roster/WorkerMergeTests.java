@@ -6,6 +6,7 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster.Steering;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -87,6 +88,30 @@ class WorkerMergeTests {
         assertThat(adaInBothOrders(acting, steered(loadedIn(1), Steering.RESUME, NOW + 5_000)))
                 .containsOnly("paused");
         assertThat(adaInBothOrders(acting, terminated(loadedIn(1)))).containsOnly("paused");
+    }
+
+    @Test
+    void commandThatIsRepeatedInALaterTermWinsAgainstAnUnacknowledgedOne() {
+        WorkerRoster acting = steered(loadedIn(1), Steering.PAUSE, NOW + 1);
+        acting.enter(3);
+
+        steered(acting, Steering.PAUSE, NOW + 1);
+
+        assertThat(adaInBothOrders(acting, steered(loadedIn(2), Steering.RUN, NOW + 5_000)))
+                .containsOnly("paused");
+    }
+
+    @Test
+    void stateWithWhichATurnBeginsInALaterTermWinsAgainstAnUnacknowledgedChange() {
+        WorkerRoster acting = loadedIn(1);
+        UUID process = new UUID(0, 7);
+        Placement here = new Placement(process, "", Instant.ofEpochMilli(NOW));
+        Exchange.Request request = new Exchange.Request(Set.of(process), false, 1, false, false);
+
+        acting.exchange(new Exchange(here, process, "web-1", request, 1, Results.of(List.of()), new long[0], 3));
+
+        assertThat(adaInBothOrders(acting, steered(loadedIn(2), Steering.PAUSE, NOW + 5_000)))
+                .containsOnly("running");
     }
 
     @Test

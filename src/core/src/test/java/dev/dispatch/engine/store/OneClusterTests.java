@@ -244,7 +244,9 @@ class OneClusterTests {
         instances.compareAndSet("shop", 1, new Voters(1, Set.of())); // loses
 
         assertThatThrownBy(() -> save.accept("Bob")).isInstanceOf(StoreException.Superseded.class);
-        assertThat(table.find(roster, "Ada")).isPresent();
+        assertThat(table.find(roster, "Ada").map(row -> WorkerEntry.of(row).term()))
+                .as("the term of the save")
+                .contains(5L);
         assertThat(table.find(roster, "Bob")).isEmpty();
     }
 

@@ -144,10 +144,10 @@ class WorkerStoreTests {
             });
             return completedFuture(answers);
         });
-        when(rosters.markSaved(anyInt(), anyLong(), anyBoolean())).then(call -> {
+        when(rosters.markSaved(anyInt(), anyLong(), anyLong(), anyBoolean())).then(call -> {
             questionsForBackups.incrementAndGet();
             boolean isRecorded = roster(new RosterId(kind, call.getArgument(0)))
-                    .markSaved(HERE, call.getArgument(1), call.getArgument(2));
+                    .markSaved(HERE, call.getArgument(2), call.getArgument(3));
             return backupsAnswer.thenApply(answered -> isRecorded);
         });
         return rosters;

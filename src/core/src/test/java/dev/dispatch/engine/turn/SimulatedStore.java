@@ -9,6 +9,7 @@ import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MarkSaved;
 import dev.dispatch.engine.registry.protocol.RosterQuery.FindUnsaved;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -168,8 +169,12 @@ final class SimulatedStore implements AutoCloseable {
                         "submit",
                         call -> submit(instance, (int) call[0], (EntryProcessor<Integer, Roster, ?>) call[1]),
                         "markSaved",
-                        call -> submit(instance, (int) call[0], new MarkSaved(instance.id, (long) call[1], (boolean)
-                                call[2]))));
+                        call -> submit(
+                                instance,
+                                (int) call[0],
+                                WorkerCommand.InTerm.of(
+                                        (long) call[1],
+                                        new MarkSaved(instance.id, (long) call[2], (boolean) call[3])))));
     }
 
     private record Copy() implements EntryProcessor<Integer, Roster, Optional<Roster>>, ReadOnly {
