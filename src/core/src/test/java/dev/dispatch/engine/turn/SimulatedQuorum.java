@@ -34,6 +34,7 @@ final class SimulatedQuorum implements Peers {
     private final Quorum quorum;
     private final SimulatedThread deciding;
     private final SimulatedThread beating;
+    boolean hasResigned;
     private boolean isStopped;
     private boolean hasEnded;
 
@@ -97,6 +98,7 @@ final class SimulatedQuorum implements Peers {
     /** Resigns, and deletes the row. Blocks. */
     void stop() {
         time.await(done -> instance.after(0, () -> {
+            hasResigned = true;
             var unused = quorum.resign().whenComplete((told, failure) -> done.run());
         }));
         isStopped = true;

@@ -422,6 +422,8 @@ final class WorkerInvariants {
         kills = 0;
         Stream<Roster> merging = world.cluster.merging.stream()
                 .filter(merge -> merge.key() == partition.key && merge.hasActed())
+                // No round waits for an instance that has resigned; its workers return with its merge
+                .filter(merge -> merge.from().quorum == null || !merge.from().quorum.hasResigned)
                 .map(Merge::roster);
         promises.lapse(
                 partition.key,
