@@ -578,6 +578,7 @@ final class SimulatedCluster {
                     (done, asOf) -> merging.remove(merge),
                     () -> send(merge));
         } else {
+            world.invariants.lostMerge(merge.roster());
             merging.remove(merge);
         }
     }

@@ -118,6 +118,9 @@ final class WorkerInvariants {
     /** Results that arrived after a stopping home had given up waiting for them, and so after its last save. Their turns run again. */
     private final Set<String> changedAfterDrain = new HashSet<>();
 
+    /** Without a quorum, both sides save. The store keeps the workers of a copy that never arrived, and they return at a cold start. */
+    private final Set<String> neverMerged = new HashSet<>();
+
     /** Counts splits and merges, which may undo acknowledged changes without a quorum. */
     private int era;
 
@@ -431,6 +434,12 @@ final class WorkerInvariants {
                         .toList());
     }
 
+    void lostMerge(Roster copy) {
+        if (!world.hasQuorum) {
+            copy.living().forEach(worker -> neverMerged.add(incarnation(worker)));
+        }
+    }
+
     /** The last copy that a side had of a roster is gone. */
     void lostCopy(int key) {
         world.log("a copy of roster %d is lost", key);
@@ -629,10 +638,14 @@ final class WorkerInvariants {
                     .filter(Objects::nonNull)
                     .forEach(row -> require(
                             Invariant.FULL_STOP_LOSES_NOTHING,
-                            !row.lives() || committed.containsKey(row.name()) || changedAfterDrain.contains(row.name()),
+                            !row.lives()
+                                    || committed.containsKey(row.name())
+                                    || changedAfterDrain.contains(row.name())
+                                    || isNeverMerged(row.name()),
                             () -> describe(row) + " returns"));
         }
         committed.keySet().removeAll(changedAfterDrain);
+        committed.keySet().removeIf(this::isNeverMerged);
         changedAfterDrain.clear();
         committed.forEach((name, worker) -> {
             WorkerSnapshot row = world.store.row(name);
@@ -653,6 +666,11 @@ final class WorkerInvariants {
                         both);
             }
         });
+    }
+
+    private boolean isNeverMerged(String name) {
+        WorkerSnapshot row = world.store.row(name);
+        return row != null && neverMerged.contains(incarnation(row));
     }
 
     /** The time between the first and last lost turns that the store had time for; endless if it lost an update. */
