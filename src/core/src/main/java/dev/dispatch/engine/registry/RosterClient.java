@@ -10,6 +10,7 @@ import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.InTerm;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.Remembers;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
@@ -20,7 +21,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -82,29 +82,24 @@ public record RosterClient(
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
         int mergesBefore = merges.started();
         long start = nanoTime.getAsLong();
-        long term = awaitTerm(start, REFUSED);
-        Set<UUID> members = term == 0 ? Set.of() : instances.present();
+        long firstTerm = awaitTerm(start, REFUSED);
         requireWritable();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
-        while (true) {
-            Map<Integer, R> answers = execute(commands, start, term, mergesBefore);
-            // An instance was lost meanwhile, perhaps with the backup. The change counts once it is made in the new
-            // term
-            long present = awaitTerm(start, UNKNOWN);
-            if (present == term) {
-                before.forEach((key, position) -> awaitSaved(start, key, position));
-                requireStillWritable(mergesBefore);
-                return answers;
-            }
+        long term = firstTerm;
+        Map<Integer, R> answers = execute(commands, start, term, mergesBefore);
+        // An instance was lost meanwhile, perhaps with the backup. The change counts once it is made in the new term
+        for (long present; (present = awaitTerm(start, UNKNOWN)) != term; term = present) {
             requireStillWritable(mergesBefore);
-            if (!members.containsAll(instances.present())) {
-                // Its merge may have kept the answer to the command, but not the change
-                throw new WorkersUnavailableException("An instance has joined during a failover; " + UNKNOWN, null);
+            answers = execute(commands, start, present, mergesBefore);
+            if (query(start, commands.keySet(), new Remembers(firstTerm)).containsValue(false)) {
+                throw reloaded();
             }
-            term = present;
         }
+        before.forEach((key, position) -> awaitSaved(start, key, position));
+        requireStillWritable(mergesBefore);
+        return answers;
     }
 
     private <R> Map<Integer, R> execute(
@@ -154,9 +149,13 @@ public record RosterClient(
         }
         // a roster that has lost all its copies is loaded again, perhaps without the change
         if (!awaitLoaded(start, key, new RosterQuery.IsSaved(before))) {
-            throw new WorkersUnavailableException(
-                    "The workers were loaded again from the store, or merged after a split; " + UNKNOWN, null);
+            throw reloaded();
         }
+    }
+
+    private static WorkersUnavailableException reloaded() {
+        return new WorkersUnavailableException(
+                "The workers were loaded again from the store, or merged after a split; " + UNKNOWN, null);
     }
 
     /** Waits for any other idempotent change, with the same retries. */

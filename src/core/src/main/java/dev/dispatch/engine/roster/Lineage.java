@@ -8,11 +8,12 @@ import java.util.stream.LongStream;
  * of a split gets it. Without a store, there are no terms.
  *
  * @param terms the latest ones, in ascending order
+ * @param answersSince the first term of which the roster knows what each command has done; see {@link WorkerRoster#remembers}
  * @param isStale whether the store may have later changes. The roster then counts as not loaded
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record Lineage(long[] terms, boolean isStale) {
-    static final Lineage NONE = new Lineage(new long[0], false);
+record Lineage(long[] terms, long answersSince, boolean isStale) {
+    static final Lineage NONE = new Lineage(new long[0], 0, false);
 
     /** A copy from an earlier term is merged worker by worker, which is never wrong. */
     private static final int KEPT_TERMS = 32;
@@ -28,14 +29,19 @@ record Lineage(long[] terms, boolean isStale) {
     }
 
     Lineage entered(long term) {
-        return term <= term() ? this : plus(new Lineage(new long[] {term}, false), isStale);
+        return term <= term() ? this : new Lineage(termsWith(term), term() == 0 ? term : answersSince, isStale);
     }
 
+    /** After a merge, which keeps the answers of both sides, but not all their changes. */
     Lineage plus(Lineage other, boolean stale) {
-        long[] all = LongStream.concat(LongStream.of(terms), LongStream.of(other.terms))
+        return new Lineage(termsWith(other.terms), Math.max(term(), other.term()) + 1, stale);
+    }
+
+    private long[] termsWith(long... others) {
+        long[] all = LongStream.concat(LongStream.of(terms), LongStream.of(others))
                 .sorted()
                 .distinct()
                 .toArray();
-        return new Lineage(Arrays.copyOfRange(all, Math.max(0, all.length - KEPT_TERMS), all.length), stale);
+        return Arrays.copyOfRange(all, Math.max(0, all.length - KEPT_TERMS), all.length);
     }
 }

@@ -149,6 +149,7 @@ public final class WorkerRoster extends Roster {
             boolean isOutnumbered,
             boolean isMerged,
             long[] terms,
+            long answersSince,
             boolean isStale,
             List<WorkerSnapshot> ends,
             int[] activity) {}
@@ -181,7 +182,7 @@ public final class WorkerRoster extends Roster {
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
         restored.awaited.addAll(extras.awaited());
-        restored.lineage = new Lineage(extras.terms(), extras.isStale());
+        restored.lineage = new Lineage(extras.terms(), extras.answersSince(), extras.isStale());
         extras.ends().forEach(restored.ends::add);
         restored.activity = new Activity(extras.activity());
         restored.workers.loadEntries(extras.entries());
@@ -217,6 +218,7 @@ public final class WorkerRoster extends Roster {
                 isOutnumbered,
                 isMerged,
                 lineage.terms(),
+                lineage.answersSince(),
                 lineage.isStale(),
                 ends.items(),
                 activity.rows());
@@ -230,6 +232,14 @@ public final class WorkerRoster extends Roster {
     /** Notes the term in which the next changes are made; an earlier one changes nothing. */
     public void enter(long term) {
         lineage = lineage.entered(term);
+    }
+
+    /**
+     * Whether a command that was first sent in this term gets a true answer in a later one. A roster that was loaded since may have the
+     * change without the answer, and a merged one the answer without the change.
+     */
+    public boolean remembers(long term) {
+        return term >= lineage.answersSince();
     }
 
     @Override

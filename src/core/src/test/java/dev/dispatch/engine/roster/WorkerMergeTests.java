@@ -102,6 +102,25 @@ class WorkerMergeTests {
     }
 
     @Test
+    void copyThatGoesOnRemembersTheCommandsOfEarlierTerms() {
+        WorkerRoster acting = loadedIn(1);
+        acting.enter(3);
+
+        assertThat(Roster.merge(copy(acting), loadedIn(1)).remembers(1)).isTrue();
+    }
+
+    @Test
+    void loadedOrMergedCopyCannotVouchForEarlierCommands() {
+        WorkerRoster refreshed =
+                (WorkerRoster) steered(loadedIn(1), Steering.PAUSE, NOW + 1).refreshed(loadedIn(3));
+
+        assertThat(copy(loadedIn(3)).remembers(2)).isFalse();
+        assertThat(copy(refreshed).remembers(1)).isFalse();
+        assertThat(refreshed.remembers(4)).isTrue();
+        assertThat(Roster.merge(loadedIn(1), loadedIn(1)).remembers(1)).isFalse();
+    }
+
+    @Test
     void stateWithWhichATurnBeginsInALaterTermWinsAgainstAnUnacknowledgedChange() {
         WorkerRoster acting = loadedIn(1);
         UUID process = new UUID(0, 7);

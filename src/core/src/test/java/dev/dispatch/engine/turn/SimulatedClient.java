@@ -12,8 +12,10 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
+import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -86,7 +88,8 @@ final class SimulatedClient implements RosterAccess {
         return switch (call) {
             case ENLIST -> workers.enlist(name, world.workers.first(center, role)) ? worker -> true : null;
             case UPDATE -> {
-                Origin updated = world.workers.origin(workers.update(name, world.workers::updated));
+                List<Origin> tried = new ArrayList<>();
+                Origin updated = world.workers.origin(workers.update(name, state -> updated(state, tried)));
                 yield worker -> world.workers.origin(task(worker).state()).follows(updated);
             }
             case RUN -> nothing(role != Role.CRON && workers.run(name)); // it would replace a time of cron
@@ -99,6 +102,17 @@ final class SimulatedClient implements RosterAccess {
                 yield null;
             }
         };
+    }
+
+    /** A call may try its change again, but not on a state that has it. */
+    private State updated(State before, List<Origin> tried) {
+        world.invariants.require(
+                Invariant.UPDATE_TAKES_EFFECT_ONCE,
+                !world.hasQuorum || tried.stream().noneMatch(world.workers.origin(before)::follows),
+                () -> before + " is updated again by the same call");
+        State after = world.workers.updated(before);
+        tried.add(world.workers.origin(after));
+        return after;
     }
 
     private static @Nullable Predicate<WorkerSnapshot> nothing(boolean unusedAnswer) {

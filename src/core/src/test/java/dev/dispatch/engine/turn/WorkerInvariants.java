@@ -51,6 +51,7 @@ final class WorkerInvariants {
         MARK_HAS_A_THREAD,
         DUE_WORKER_RUNS_SOON,
         ACKNOWLEDGED_CHANGE_STAYS,
+        UPDATE_TAKES_EFFECT_ONCE,
         CALL_ENDS,
         BACKUP_EQUALS_OWNER,
         MERGE_KEEPS_THE_RIGHT_STATE,

@@ -49,6 +49,14 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
+    /** See {@link WorkerRoster#remembers}. */
+    record Remembers(long term) implements RosterQuery<Boolean> {
+        @Override
+        public Boolean run(Roster roster) {
+            return ((WorkerRoster) roster).remembers(term);
+        }
+    }
+
     /** See {@link WorkerRoster#listRest}. */
     record ListRest() implements WorkerCommand<Long> {
         @Override
