@@ -10,7 +10,7 @@ import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.InTerm;
-import dev.dispatch.engine.registry.protocol.WorkerCommand.Remembers;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.Repeat;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
@@ -87,34 +87,48 @@ public record RosterClient(
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
-        long term = firstTerm;
-        Map<Integer, R> answers = execute(commands, start, term, mergesBefore);
-        // An instance was lost meanwhile, perhaps with the backup. The change counts once it is made in the new term
-        for (long present; (present = awaitTerm(start, UNKNOWN)) != term; term = present) {
+        Map<Integer, R> answers;
+        long term;
+        long present = firstTerm;
+        do { // A new term means that an instance was lost, perhaps the backup. The command is repeated in that term
+            term = present;
+            answers = execute(commands, start, firstTerm, term, mergesBefore);
+            present = awaitTerm(start, UNKNOWN);
             requireStillWritable(mergesBefore);
-            answers = execute(commands, start, present, mergesBefore);
-            if (query(start, commands.keySet(), new Remembers(firstTerm)).containsValue(false)) {
-                throw reloaded();
-            }
-        }
+        } while (present != term);
         before.forEach((key, position) -> awaitSaved(start, key, position));
         requireStillWritable(mergesBefore);
         return answers;
     }
 
     private <R> Map<Integer, R> execute(
-            Map<Integer, ? extends RosterCommand<R>> commands, long start, long term, int mergesBefore) {
+            Map<Integer, ? extends RosterCommand<R>> commands,
+            long start,
+            long firstTerm,
+            long term,
+            int mergesBefore) {
         Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
-        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, InTerm.of(term, command))));
+        commands.forEach((key, command) -> sent.put(key, submit(key, command, firstTerm, term)));
         Map<Integer, R> answers = new HashMap<>();
         commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable R>> repeat = () -> {
                 requireStillWritable(mergesBefore);
-                return rosters.submit(key, InTerm.of(awaitTerm(start, UNKNOWN), command));
+                return submit(key, command, firstTerm, awaitTerm(start, UNKNOWN));
             };
-            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
+            R answer = await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull);
+            if (Repeat.FORGOTTEN.equals(answer)) {
+                throw reloaded();
+            }
+            answers.put(key, answer);
         });
         return answers;
+    }
+
+    @SuppressWarnings("unchecked") // the caller checks for the only answer that is not the command's
+    private <R> CompletionStage<@Nullable R> submit(int key, RosterCommand<R> command, long firstTerm, long term) {
+        return rosters.submit(
+                key,
+                term == firstTerm ? InTerm.of(term, command) : (RosterCommand<R>) new Repeat(term, firstTerm, command));
     }
 
     /** Waits until it is decided whether this instance may act, and returns its term. */

@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
  * of a split gets it. Without a store, there are no terms.
  *
  * @param terms the latest ones, in ascending order
- * @param answersSince the first term of which the roster knows what each command has done; see {@link WorkerRoster#remembers}
+ * @param answersSince commands of this term or a later one are deduplicated reliably; see {@link WorkerRoster#remembers}
  * @param isStale whether the store may have later changes. The roster then counts as not loaded
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -32,9 +32,10 @@ record Lineage(long[] terms, long answersSince, boolean isStale) {
         return term <= term() ? this : new Lineage(termsWith(term), term() == 0 ? term : answersSince, isStale);
     }
 
-    /** After a merge, which keeps the answers of both sides, but not all their changes. */
+    /** The lineage of a merged roster. A merge keeps all answers, but only the changes of a later term are safe in it. */
     Lineage plus(Lineage other, boolean stale) {
-        return new Lineage(termsWith(other.terms), Math.max(term(), other.term()) + 1, stale);
+        long since = Math.max(Math.min(term(), other.term()) + 1, Math.max(answersSince, other.answersSince));
+        return new Lineage(termsWith(other.terms), since, stale);
     }
 
     private long[] termsWith(long... others) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempt the one that runs; null if none does
  * @param schedule see {@link Deadline}, as for {@code plannedAt}
  * @param edit the checksum of all states that callers have set instead of another one; 0 before the first. Part of the id of a turn
- * @param term of the cluster at the last change, attempt or save; see {@link WorkerRoster#enter}
+ * @param term of the last change or attempt, or of the save that it was loaded from; see {@link WorkerRoster#enter}
  * @param history null before the end of the first attempt
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content

@@ -235,8 +235,7 @@ public final class WorkerRoster extends Roster {
     }
 
     /**
-     * Whether a command that was first sent in this term gets a true answer in a later one. A roster that was loaded since may have the
-     * change without the answer, and a merged one the answer without the change.
+     * Whether this roster can deduplicate a command that was first sent in this term. A load loses answers, and a merge can lose changes.
      */
     public boolean remembers(long term) {
         return term >= lineage.answersSince();
@@ -382,7 +381,7 @@ public final class WorkerRoster extends Roster {
     public int enlist(UUID command, Results newcomers, long now) {
         Map<String, Result> byName = new LinkedHashMap<>();
         newcomers.forEach(each -> byName.putIfAbsent(each.name(), each));
-        if (processed.answerTo(command, now) != null) {
+        if (Objects.requireNonNullElse(processed.answerTo(command, now), 0) > 0) {
             byName.keySet().forEach(name -> confirm(workers.find(name)));
         }
         return enlist(command, byName.keySet(), now, (name, at) -> {
@@ -579,7 +578,9 @@ public final class WorkerRoster extends Roster {
     public int steer(UUID command, WorkerSelection selection, Steering steering, long now) {
         Integer answer = processed.answerTo(command, now);
         if (answer != null) {
-            selection.slots(workers).forEach(this::confirm);
+            if (answer > 0) {
+                selection.slots(workers).forEach(this::confirm);
+            }
             return answer;
         }
         int steered = 0;
@@ -603,8 +604,8 @@ public final class WorkerRoster extends Roster {
     }
 
     /**
-     * Has a worker count as changed in the present term, since a turn or the answer to a repeated command relies on its state. A change
-     * from just before the term would else lose a merge against one that another side has never acknowledged.
+     * Raises the term of a worker to the present one, as a turn or a repeated command relies on its state. Otherwise an unacknowledged
+     * change of another side could win a merge.
      */
     private void confirm(int slot) {
         WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);

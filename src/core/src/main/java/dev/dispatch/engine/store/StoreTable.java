@@ -40,7 +40,7 @@ public interface StoreTable {
 
     default void release() {}
 
-    /** The term of the cluster at {@link #acquire}; 0 if it has none. */
+    /** The term of this instance at {@link #acquire}; 0 if it has none. */
     default long term() {
         return 0;
     }

@@ -342,8 +342,7 @@ final class StoredRosters {
 
     private void write(Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
         // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
-        // This command reaches the backups after the changes. It also keeps the term of a roster from being below that
-        // of its rows
+        // This barrier reaches the backups after the changes. It also raises the roster's term to that of the rows
         askAll(workers, (id, unused) -> markSaved(id, 0, false));
         Map<Row, String> rejections = table.save(workers, receipts);
         Set<Name> refused = new HashSet<>();

@@ -34,7 +34,7 @@ final class WorkerRow {
 
     private WorkerRow() {}
 
-    /** A save confirms a change in its own {@code term}, as the change may be from just before. */
+    /** The row gets the {@code term} of the save, so a change from just before a failover wins a merge. */
     static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker, long term) {
         WorkerEntry entry = WorkerEntry.of(worker);
         WorkerEntry.Failure failure = entry.failure();

@@ -69,6 +69,13 @@ class RosterClientTests {
     }
 
     @Test
+    void commandIsNotRepeatedOnALoadedRoster() {
+        assertUnknownAfter(lost -> loaded());
+
+        assertThat(roster.names()).isEmpty();
+    }
+
+    @Test
     void outcomeIsUnknownIfTheRosterIsMergedWithTheStore() {
         assertUnknownAfter(stale -> (WorkerRoster) stale.refreshed(loaded()));
     }

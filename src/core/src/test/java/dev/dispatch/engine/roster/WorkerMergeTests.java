@@ -116,7 +116,7 @@ class WorkerMergeTests {
 
         assertThat(copy(loadedIn(3)).remembers(2)).isFalse();
         assertThat(copy(refreshed).remembers(1)).isFalse();
-        assertThat(refreshed.remembers(4)).isTrue();
+        assertThat(refreshed.remembers(3)).isTrue();
         assertThat(Roster.merge(loadedIn(1), loadedIn(1)).remembers(1)).isFalse();
     }
 

@@ -44,7 +44,7 @@ public final class ProtocolTypes {
                         (out, handOut) -> out.writeCompact("command", handOut.command())),
                 recordType("dispatch.in-term", WorkerCommand.InTerm.class),
                 recordType("dispatch.retire", WorkerCommand.Retire.class),
-                recordType("dispatch.remembers", WorkerCommand.Remembers.class),
+                recordType("dispatch.repeat", WorkerCommand.Repeat.class),
                 recordType("dispatch.list-rest", WorkerCommand.ListRest.class),
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),

@@ -40,20 +40,24 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
+    /** Repeats a command in a later term, if the roster {@linkplain WorkerRoster#remembers remembers} the first one. */
+    record Repeat(long term, long firstTerm, RosterCommand<?> command) implements WorkerCommand<Object> {
+        /** The answer if the command is not repeated. */
+        public static final String FORGOTTEN = "forgotten";
+
+        @Override
+        public Object run(WorkerRoster roster) {
+            roster.enter(term);
+            return roster.remembers(firstTerm) ? command.run(roster) : FORGOTTEN;
+        }
+    }
+
     /** See {@link WorkerRoster#retire}. */
     record Retire(long term) implements WorkerCommand<Boolean> {
         @Override
         public Boolean run(WorkerRoster roster) {
             roster.retire(term);
             return roster.isStale();
-        }
-    }
-
-    /** See {@link WorkerRoster#remembers}. */
-    record Remembers(long term) implements RosterQuery<Boolean> {
-        @Override
-        public Boolean run(Roster roster) {
-            return ((WorkerRoster) roster).remembers(term);
         }
     }
 
