@@ -58,7 +58,7 @@ final class Promises {
         boolean isKeptBy(@Nullable WorkerSnapshot worker) {
             return (worker == null || !worker.lives())
                     ? mayEnd
-                    : holds.test(worker) || (isContested && worker.enlistedAt() > enlistedAt);
+                    : holds.test(worker) || (mayEnd && isContested && worker.enlistedAt() > enlistedAt);
         }
 
         /**
@@ -111,9 +111,8 @@ final class Promises {
                 call,
                 holds,
                 side.partitions.get(world.key(name)).backup.getValue());
-        promise.isContested = call == Call.TERMINATE
-                && world.invariants.wasDivided(world.time.now())
-                && hasLapsed(name, world.cluster.splitAt);
+        promise.isContested =
+                call != null && world.invariants.wasDivided(world.time.now()) && hasLapsed(name, world.cluster.splitAt);
         if (isStored(promise) || !hasLapsed(name, asOf)) {
             promises.removeIf(earlier -> call == null && earlier.call == null && earlier.name.equals(name));
             promises.add(promise);
