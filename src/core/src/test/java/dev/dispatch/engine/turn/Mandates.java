@@ -119,6 +119,12 @@ final class Mandates {
         }
     }
 
+    List<SimulatedInstance> actingVoters(Side side) {
+        return term(side) == 0
+                ? List.of()
+                : side.centers.stream().filter(haveVoted::contains).toList();
+    }
+
     /** Nobody waits for such a side, though it may have inherited changes that the store lacks. */
     private boolean hasOnlyNewcomers(Side side) {
         return term(side) == 0 && !side.centers.isEmpty() && Collections.disjoint(side.centers, haveVoted);

@@ -43,8 +43,22 @@ final class SimulatedCluster {
 
     private static final long NEWCOMER_MILLIS = 2_000;
 
-    /** A copy on its way from a center that rejoins; {@code hasActed} is about its former side. */
-    record Merge(SimulatedInstance from, int key, Roster roster, boolean hasActed, List<SimulatedInstance> receivers) {}
+    /** A copy on its way from a center that rejoins; {@code voters} are those of its former side, if that has acted. */
+    record Merge(
+            SimulatedInstance from,
+            int key,
+            Roster roster,
+            List<SimulatedInstance> voters,
+            List<SimulatedInstance> receivers) {
+        /** Whether the other side must wait for it. Else its unsaved workers return when it arrives. */
+        boolean isAwaited() {
+            return counts(from) && voters.stream().anyMatch(voter -> voter.isAlive && counts(voter));
+        }
+
+        private static boolean counts(SimulatedInstance center) {
+            return center.quorum == null || !center.quorum.hasResigned;
+        }
+    }
 
     /** {@link LoadRoster} with a copy for each replica. */
     record Load(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
@@ -518,7 +532,7 @@ final class SimulatedCluster {
         world.invariants.rejoined(side, into);
         sides.remove(side);
         into.isOutnumbered = false;
-        boolean hasActed = Mandates.term(side) != 0;
+        List<SimulatedInstance> voters = world.invariants.mandates.actingVoters(side);
         int spread = world.hasQuorum ? world.any(List.of(1, 100, 3_000)) : 1;
         for (SimulatedInstance center : side.centers) {
             List<Merge> merges = new ArrayList<>();
@@ -527,7 +541,7 @@ final class SimulatedCluster {
                 if (roster != null) {
                     merges.addAll(Collections.nCopies(
                             world.random.nextInt(1, 3),
-                            new Merge(center, key, roster, hasActed, List.copyOf(into.centers))));
+                            new Merge(center, key, roster, voters, List.copyOf(into.centers))));
                 }
             }
             merging.addAll(merges);

@@ -425,9 +425,7 @@ final class WorkerInvariants {
     void goesOnWith(Partition partition) {
         kills = 0;
         Stream<Roster> merging = world.cluster.merging.stream()
-                .filter(merge -> merge.key() == partition.key && merge.hasActed())
-                // No round waits for an instance that has resigned; its workers return with its merge
-                .filter(merge -> merge.from().quorum == null || !merge.from().quorum.hasResigned)
+                .filter(merge -> merge.key() == partition.key && merge.isAwaited())
                 .map(Merge::roster);
         promises.lapse(
                 partition.key,
