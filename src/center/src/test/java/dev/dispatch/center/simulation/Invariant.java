@@ -24,7 +24,7 @@ enum Invariant {
     SAVED_HEROES_RETURN("A saved hero is loaded with a state no older than the saved one, and as the rules give it"),
     SAVED_ENDS_ARE_FINAL("A hero whose end is saved is never loaded again"),
     ACKNOWLEDGED_CHANGES_ARE_SAVED(
-            "A change that was acknowledged as stored, or more than a second ago while the store worked, is saved"),
+            "A change that was acknowledged as stored, or more than a second ago while store and network worked, is saved"),
     STORE_AGREES("At rest, the rows of the store are the heroes of the rosters"),
     NOTHING_FAILS("No operation throws an exception"),
     CLUSTER_HEALS("Once all faults are over, all centers are one cluster with all backups");

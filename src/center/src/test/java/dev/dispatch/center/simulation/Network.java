@@ -11,6 +11,9 @@ final class Network {
     /** A link does not stall again so soon; else none would be fast while a beat takes milliseconds. */
     private static final long STEADY_TIME = 5_000;
 
+    /** When the latest stall of a link ends. */
+    long stalledUntil;
+
     private final SplittableRandom random;
     private final LongSupplier time;
     private final long[][] cutSince = new long[SimulatedCenter.MAX_CENTERS][SimulatedCenter.MAX_CENTERS];
@@ -61,6 +64,7 @@ final class Network {
         if (kind >= 98 && now >= steadyUntil[from.index][to.index]) {
             delay = 200L + random.nextInt(1_500);
             steadyUntil[from.index][to.index] = now + delay + STEADY_TIME;
+            stalledUntil = Math.max(stalledUntil, now + delay);
         } else if (kind >= 85) {
             delay = 5L + random.nextInt(150);
         }

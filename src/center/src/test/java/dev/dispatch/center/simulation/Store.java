@@ -261,7 +261,7 @@ final class Store {
 
     /** The centers begin to stop now. */
     void stopping() {
-        invariants.stopping(simulation.now(), failedAt);
+        invariants.stopping(simulation.now(), failedAt, simulation.network.stalledUntil);
     }
 
     /** All centers have stopped. */

@@ -26,6 +26,9 @@ final class StoreInvariants {
     /** How long a change may wait to be saved while the store works. */
     private static final long UNSAVED_TIME = 1_000;
 
+    /** A save waits for the backups twice, and the network may stall each time. */
+    private static final long STALL_TIME = 3_400;
+
     /** Longer than a center waits after an error of the store. */
     private static final long RECOVERY_TIME = 15_000;
 
@@ -71,10 +74,11 @@ final class StoreInvariants {
                         .thenComparing(WorkerSnapshot::turns));
     }
 
-    /** All centers begin to stop. The store has worked since {@code failedAt}. */
-    void stopping(long now, long failedAt) {
+    /** All centers begin to stop. The store has worked since {@code failedAt}, and the network since {@code stalledUntil}. */
+    void stopping(long now, long failedAt, long stalledUntil) {
         boolean calm = Math.max(failedAt, invariants.disturbedAt) < now - RECOVERY_TIME;
-        savedUntil = calm ? now - UNSAVED_TIME : Long.MIN_VALUE;
+        long wait = stalledUntil < now - UNSAVED_TIME ? UNSAVED_TIME : UNSAVED_TIME + STALL_TIME;
+        savedUntil = calm ? now - wait : Long.MIN_VALUE;
     }
 
     /** All centers have stopped. */
