@@ -23,8 +23,8 @@ final class RosterLink {
     /** The least number of turns that an exchange asks for. */
     private static final int FEW_TURNS = 8;
 
-    /** After this time, the answer to an exchange is taken for lost, such as in a full heap. */
-    private static final long ANSWER_MILLIS = 30_000;
+    private static final long MIN_ANSWER_MILLIS = 1_000;
+    private static final long MAX_ANSWER_MILLIS = 30_000;
 
     final int key;
     long nextTurnAt = Roster.NEVER;
@@ -53,6 +53,12 @@ final class RosterLink {
 
     /** Null while none is under way. */
     private @Nullable Exchange exchange;
+
+    /**
+     * After this time, an exchange is repeated. A backup that moves meanwhile does not acknowledge it, and Hazelcast would wait 5 s. The time
+     * grows if answers are slow, so that repetitions add little to an overload.
+     */
+    private long answerMillis = MIN_ANSWER_MILLIS;
 
     /** The roster may have attempts that no longer run, or not know where it lives. */
     private boolean isUnsettled = true;
@@ -173,9 +179,19 @@ final class RosterLink {
     void dropLost(long now) {
         isUnsettled |= running.values().removeIf(RunningTurn::isAbandoned);
         deliverAt = results.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back
-        if (exchange != null && now - exchange.here().since().toEpochMilli() > ANSWER_MILLIS) {
+        if (exchange != null && age(now) > answerMillis) {
+            adaptAnswerMillis(now);
             repeat();
         }
+    }
+
+    private void adaptAnswerMillis(long now) {
+        answerMillis = Math.max(MIN_ANSWER_MILLIS, Math.min(2 * age(now), MAX_ANSWER_MILLIS));
+    }
+
+    /** Of the exchange that is under way. */
+    private long age(long now) {
+        return now - Objects.requireNonNull(exchange).here().since().toEpochMilli();
     }
 
     /** Has the results delivered now. */
@@ -221,7 +237,8 @@ final class RosterLink {
     }
 
     /** {@code turns} are those of the answer that this instance takes; the next exchange returns the others. */
-    void accept(Exchange.Answer answer, List<? extends RunningTurn<?>> turns) {
+    void accept(Exchange.Answer answer, List<? extends RunningTurn<?>> turns, long now) {
+        adaptAnswerMillis(now);
         hasBacklog = answer.nextTurnAt()
                 <= Objects.requireNonNull(exchange).here().since().toEpochMilli();
         lastTurns = turns.isEmpty() ? lastTurns : turns.size();

@@ -486,7 +486,7 @@ final class TurnLoop<S> {
         if (!isEnding) {
             answer.due().forEach(worker -> turns.add(new RunningTurn<>(kind, roster.key, worker, clock)));
         }
-        roster.accept(answer, turns);
+        roster.accept(answer, turns, clock.millis());
         if (rate == null) {
             threads.add(turns);
         } else {

@@ -245,9 +245,14 @@ class TurnLoopTests {
     }
 
     @Test
-    void exchangeWithoutAnAnswerIsRepeated() {
-        run(loop(CompletableFuture.completedStage(LOADED)), 35_000);
+    void exchangeWithoutAnAnswerIsRepeatedSoonAndThenLessOften() {
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+
+        run(loop, 2_500);
         verify(client.rosters(), times(2)).exchange(eq(7), any(), any());
+
+        run(loop, 30_000);
+        verify(client.rosters(), times(4)).exchange(eq(7), any(), any());
     }
 
     @Test
