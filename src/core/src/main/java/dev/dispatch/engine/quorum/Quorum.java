@@ -408,7 +408,11 @@ public final class Quorum {
         boolean isRecorded = electorate.missing(together()).isEmpty()
                 && (electorate.isVoter(self) || !holders().contains(self));
         mandate = new Mandate(
-                Mandate.State.GRANTED, term, isRecorded ? electorate.voters().epoch() : 0, "");
+                Mandate.State.GRANTED,
+                term,
+                highest,
+                isRecorded ? electorate.voters().epoch() : 0,
+                "");
     }
 
     private void deny(String reason) {

@@ -9,7 +9,6 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.registry.protocol.WorkerCommand.InTerm;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.Repeat;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -17,7 +16,10 @@ import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.engine.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -82,61 +84,52 @@ public record RosterClient(
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
         int mergesBefore = merges.started();
         long start = nanoTime.getAsLong();
-        long firstTerm = awaitTerm(start, REFUSED);
+        Mandate mandate = awaitMandate(start, REFUSED);
         requireWritable();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
+        List<Delivery<R>> deliveries = new ArrayList<>();
+        commands.forEach((key, command) -> deliveries.add(new Delivery<>(rosters, key, command)));
         Map<Integer, R> answers;
         long term;
-        long present = firstTerm;
         do { // A new term means that an instance was lost, perhaps the backup. The command is repeated in that term
-            term = present;
-            answers = execute(commands, start, firstTerm, term, mergesBefore);
-            present = awaitTerm(start, UNKNOWN);
+            term = mandate.term();
+            answers = deliver(deliveries, start, mandate, mergesBefore);
+            mandate = awaitMandate(start, UNKNOWN);
             requireStillWritable(mergesBefore);
-        } while (present != term);
-        before.forEach((key, position) -> awaitSaved(start, key, position));
-        requireStillWritable(mergesBefore);
+        } while (mandate.term() != term);
+        if (awaitsStore) {
+            before.forEach((key, position) -> awaitSaved(start, key, position));
+            requireStillWritable(mergesBefore);
+        }
         return answers;
     }
 
-    private <R> Map<Integer, R> execute(
-            Map<Integer, ? extends RosterCommand<R>> commands,
-            long start,
-            long firstTerm,
-            long term,
-            int mergesBefore) {
-        Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
-        commands.forEach((key, command) -> sent.put(key, submit(key, command, firstTerm, term)));
+    private <R> Map<Integer, R> deliver(List<Delivery<R>> deliveries, long start, Mandate mandate, int mergesBefore) {
+        Map<Delivery<R>, CompletionStage<@Nullable R>> sent = new LinkedHashMap<>();
+        deliveries.forEach(delivery -> sent.put(delivery, delivery.send(mandate)));
         Map<Integer, R> answers = new HashMap<>();
-        commands.forEach((key, command) -> {
+        sent.forEach((delivery, first) -> {
             Supplier<CompletionStage<@Nullable R>> repeat = () -> {
                 requireStillWritable(mergesBefore);
-                return submit(key, command, firstTerm, awaitTerm(start, UNKNOWN));
+                return delivery.send(awaitMandate(start, UNKNOWN));
             };
-            R answer = await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull);
+            R answer = await(start, first, repeat, delivery::receive);
             if (Repeat.FORGOTTEN.equals(answer)) {
                 throw reloaded();
             }
-            answers.put(key, answer);
+            answers.put(delivery.key, answer);
         });
         return answers;
     }
 
-    @SuppressWarnings("unchecked") // the caller checks for the only answer that is not the command's
-    private <R> CompletionStage<@Nullable R> submit(int key, RosterCommand<R> command, long firstTerm, long term) {
-        return rosters.submit(
-                key,
-                term == firstTerm ? InTerm.of(term, command) : (RosterCommand<R>) new Repeat(term, firstTerm, command));
-    }
-
-    /** Waits until it is decided whether this instance may act, and returns its term. */
-    private long awaitTerm(long start, String effect) {
+    /** Waits until it is decided whether this instance may act. */
+    private Mandate awaitMandate(long start, String effect) {
         while (true) {
             Mandate mandate = requireNotDenied(effect);
             if (mandate.isGranted()) {
-                return mandate.term();
+                return mandate;
             }
             if (nanoTime.getAsLong() - start > TIMEOUT.toNanos()
                     || Thread.currentThread().isInterrupted()) {

@@ -23,6 +23,11 @@ record Lineage(long[] terms, long answersSince, boolean isStale) {
         return terms.length == 0 ? 0 : terms[terms.length - 1];
     }
 
+    /** The earliest term that is kept; 0 if there is none. */
+    long firstTerm() {
+        return terms.length == 0 ? 0 : terms[0];
+    }
+
     /** Whether this copy has gone on from the other one. It then has all changes that were acknowledged there. */
     boolean continues(Lineage other) {
         return term() > other.term() && Arrays.binarySearch(terms, other.term()) >= 0;
@@ -32,7 +37,7 @@ record Lineage(long[] terms, long answersSince, boolean isStale) {
         return term <= term() ? this : new Lineage(termsWith(term), term() == 0 ? term : answersSince, isStale);
     }
 
-    /** The lineage of a merged roster. A merge keeps all answers, but only the changes of a later term are safe in it. */
+    /** The lineage of a merged roster. A merge keeps all answers, but can lose changes up to the lower of the two terms. */
     Lineage plus(Lineage other, boolean stale) {
         long since = Math.max(Math.min(term(), other.term()) + 1, Math.max(answersSince, other.answersSince));
         return new Lineage(termsWith(other.terms), since, stale);

@@ -355,6 +355,11 @@ public abstract class Roster {
         return merged;
     }
 
+    /** The term in which this roster was loaded, or a later one; 0 if it has no terms. */
+    public long firstTerm() {
+        return 0;
+    }
+
     /** Whether the store may have later changes. Commands and queries then treat the roster as not loaded. */
     public boolean isStale() {
         return false;

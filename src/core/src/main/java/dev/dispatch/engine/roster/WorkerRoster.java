@@ -238,7 +238,12 @@ public final class WorkerRoster extends Roster {
      * Whether this roster can deduplicate a command that was first sent in this term. A load loses answers, and a merge can lose changes.
      */
     public boolean remembers(long term) {
-        return term >= lineage.answersSince();
+        return term >= Math.min(lineage.answersSince(), lineage.term());
+    }
+
+    @Override
+    public long firstTerm() {
+        return lineage.firstTerm();
     }
 
     @Override
@@ -527,7 +532,11 @@ public final class WorkerRoster extends Roster {
             Deadline next,
             long now) {
         int slot = workers.find(name);
-        if (processed.answerTo(command, now) != null) {
+        Integer made = processed.answerTo(command, now);
+        if (made != null && made == 0) {
+            return Update.BUSY;
+        }
+        if (made != null) {
             confirm(slot);
             return Update.MADE;
         }
@@ -539,7 +548,13 @@ public final class WorkerRoster extends Roster {
             // A flood of conflicting updates must not keep a due turn from beginning
             boolean isStarved = entry.attempt() == null && workers.nextTurnAt[slot] < now - HOLD_MILLIS;
             workers.set(slot, isStarved ? entry : entry.held(now + HOLD_MILLIS));
-            return entry.attempt() != null ? Update.BUSY : Update.OUTDATED;
+            if (entry.attempt() == null) {
+                return Update.OUTDATED;
+            }
+            // A lost attempt leaves the revision as it is. A duplicate would then succeed, while its caller retries
+            // with a new command
+            processed.record(command, 0, now);
+            return Update.BUSY;
         }
         keepWait(slot, now);
         change(slot, entry.updated(state, isEqual, next, nextVersion(entry, now)), next.at(), true);

@@ -65,8 +65,15 @@ public interface StoreTable {
     /** See {@link Database#save}. */
     Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers);
 
-    /** Also deletes rows of the outbox, each in the transaction that saves its worker. */
-    default Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
+    /**
+     * Also deletes rows of the outbox, each in the transaction that saves its worker.
+     *
+     * @param firstTerms the {@link Roster#firstTerm} of the rosters that are saved whole
+     */
+    default Map<Row, String> save(
+            Map<RosterId, List<WorkerSnapshot>> workers,
+            Map<RosterId, List<Receipt>> receipts,
+            Map<RosterId, Long> firstTerms) {
         return save(workers);
     }
 

@@ -199,7 +199,7 @@ final class StoredRosters {
         for (Iterator<List<RosterId>> batches = batches(reported).iterator(); batches.hasNext(); ) {
             List<RosterId> batch = batches.next();
             Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
-            write(changes);
+            write(changes, Map.of());
             Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> record(id, saved.upTo(), false));
             changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
             cursor = batch.get(batch.size() - 1);
@@ -229,6 +229,7 @@ final class StoredRosters {
                     some.stream()
                             .collect(Collectors.groupingBy(
                                     Name::roster, Collectors.mapping(rejected::get, Collectors.toList()))),
+                    Map.of(),
                     Map.of());
             // The others follow at once if the store accepts these
             retriedAt = some.stream().anyMatch(rejected::containsKey) ? now : retriedAt;
@@ -249,7 +250,7 @@ final class StoredRosters {
         }
         Map<RosterId, UnsavedChanges> reported = findUnsaved(ids(Rosters::all), 0);
         for (List<RosterId> batch : batches(reported)) {
-            write(findUnsaved(batch, Integer.MAX_VALUE));
+            write(findUnsaved(batch, Integer.MAX_VALUE), Map.of());
         }
         saveCopies(incomplete(reported), false);
     }
@@ -289,16 +290,18 @@ final class StoredRosters {
         while (rest.hasNext()) {
             long now = clock.millis();
             Map<RosterId, UnsavedChanges> batch = new HashMap<>();
+            Map<RosterId, Long> firstTerms = new HashMap<>();
             for (int rows = 0; rest.hasNext() && rows < table.batchSize(); ) {
                 RosterId id = rest.next();
                 Roster roster = rosters(id.kind()).copy(id.key());
                 if (roster != null && !roster.isStale()) {
                     UnsavedChanges changes = withUnlisted(roster, stale.contains(id));
                     batch.put(id, changes);
+                    firstTerms.put(id, roster.firstTerm());
                     rows += changes.workers().size();
                 }
             }
-            write(batch);
+            write(batch, firstTerms);
             // Of another instance's roster, a worker that the copy lacks may be a new one that its owner has just saved
             if (areOwn) {
                 endMissing(batch, now);
@@ -328,7 +331,7 @@ final class StoredRosters {
         });
     }
 
-    private void write(Map<RosterId, UnsavedChanges> batch) {
+    private void write(Map<RosterId, UnsavedChanges> batch, Map<RosterId, Long> firstTerms) {
         Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
         Map<RosterId, List<Receipt>> receipts = new HashMap<>();
         batch.forEach((id, changes) -> {
@@ -337,14 +340,17 @@ final class StoredRosters {
                 receipts.put(id, changes.receipts());
             }
         });
-        write(workers, receipts);
+        write(workers, receipts, firstTerms);
     }
 
-    private void write(Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
+    private void write(
+            Map<RosterId, List<WorkerSnapshot>> workers,
+            Map<RosterId, List<Receipt>> receipts,
+            Map<RosterId, Long> firstTerms) {
         // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
         // This barrier reaches the backups after the changes. It also raises the roster's term to that of the rows
         askAll(workers, (id, unused) -> markSaved(id, 0, false));
-        Map<Row, String> rejections = table.save(workers, receipts);
+        Map<Row, String> rejections = table.save(workers, receipts, firstTerms);
         Set<Name> refused = new HashSet<>();
         rejections.forEach((row, reason) -> refused.add(reject(row, reason)));
         workers.forEach((id, saved) -> saved.forEach(worker -> {

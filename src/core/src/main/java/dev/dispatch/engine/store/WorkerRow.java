@@ -34,7 +34,6 @@ final class WorkerRow {
 
     private WorkerRow() {}
 
-    /** The row gets the {@code term} of the save, so a change from just before a failover wins a merge. */
     static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker, long term) {
         WorkerEntry entry = WorkerEntry.of(worker);
         WorkerEntry.Failure failure = entry.failure();
@@ -61,7 +60,7 @@ final class WorkerRow {
             entry.schedule(),
             entry.plannedAt() == Roster.NEVER ? null : entry.plannedAt(),
             entry.edit(),
-            Math.max(entry.term(), term),
+            term,
             state.equals(exact) ? null : exact,
             worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? 1 : 0,
             failure == null ? 0 : failure.cause(),

@@ -55,8 +55,8 @@ final class RosterLink {
     private @Nullable Exchange exchange;
 
     /**
-     * After this time, an exchange is repeated. A backup that moves meanwhile does not acknowledge it, and Hazelcast would wait 5 s. The time
-     * grows if answers are slow, so that repetitions add little to an overload.
+     * The timeout of an exchange, checked once a second. Hazelcast would wait 5 s for a backup that has moved. The timeout backs off while
+     * answers are slow.
      */
     private long answerMillis = MIN_ANSWER_MILLIS;
 
@@ -175,7 +175,7 @@ final class RosterLink {
         results.add(result);
     }
 
-    /** Gives up turns and an exchange that will never end. The roster hands out those turns again. */
+    /** Gives up abandoned turns, and an exchange that has timed out. The roster hands out those turns again. */
     void dropLost(long now) {
         isUnsettled |= running.values().removeIf(RunningTurn::isAbandoned);
         deliverAt = results.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back

@@ -8,6 +8,7 @@ import static org.mockito.ArgumentMatchers.anyInt;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import com.hazelcast.core.IndeterminateOperationStateException;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -19,7 +20,9 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +30,15 @@ import org.junit.jupiter.api.Test;
 class RosterClientTests {
     private long term = 1;
     private WorkerRoster roster = loaded();
+
+    /** The term of an instance that has joined later. */
+    private long joinedIn;
+
+    /** What the caller gets instead of the first answer. */
+    private UnaryOperator<CompletableFuture<Object>> firstAnswer = UnaryOperator.identity();
+
+    /** Whether the caller learns of the new term. */
+    private boolean isInformed = true;
 
     private WorkerRoster loaded() {
         WorkerRoster loaded = WorkerRoster.stored(term * 100);
@@ -38,15 +50,20 @@ class RosterClientTests {
     private int enlistDuring(UnaryOperator<WorkerRoster> failover) {
         Instances instances = mock();
         when(instances.areEnough()).thenReturn(true);
-        when(instances.mandate()).then(call -> new Mandate(Mandate.State.GRANTED, term, 1, ""));
+        when(instances.mandate()).then(call -> {
+            long known = isInformed ? term : 1;
+            return new Mandate(Mandate.State.GRANTED, known, Math.max(known, joinedIn), 1, "");
+        });
         Rosters rosters = mock();
         when(rosters.submit(anyInt(), any())).then(call -> {
-            Object answer = call.<RosterCommand<?>>getArgument(1).run(roster);
-            if (term == 1) {
-                term = 2;
-                roster = failover.apply(roster);
+            CompletableFuture<Object> answer =
+                    completedFuture(call.<RosterCommand<?>>getArgument(1).process(Map.entry(0, roster)));
+            if (term > 1) {
+                return answer;
             }
-            return completedFuture(answer);
+            term = Math.max(term, joinedIn) + 1;
+            roster = failover.apply(roster);
+            return firstAnswer.apply(answer);
         });
         Results ada = Results.of(List.of(Result.ofNew("Ada", new byte[] {1}, Deadline.planned(1, 1))));
         return new RosterClient(rosters, instances, mock(), TestSettings.of())
@@ -56,6 +73,32 @@ class RosterClientTests {
     @Test
     void callIsAcknowledgedIfItsRosterGoesOn() {
         assertThat(enlistDuring(same -> same)).isEqualTo(1);
+    }
+
+    @Test
+    void callIsAcknowledgedIfALaterInstanceHasLoadedItsRoster() {
+        joinedIn = 1_000;
+        roster = WorkerRoster.stored(100);
+        roster.enter(joinedIn);
+
+        assertThat(enlistDuring(same -> same)).isEqualTo(1);
+    }
+
+    @Test
+    void callIsAcknowledgedIfItHasOnlyWaitedForTheLoad() {
+        roster.retire(term);
+
+        assertThat(enlistDuring(stale -> loaded())).isEqualTo(1);
+    }
+
+    @Test
+    void retryInTheOldTermIsNotExecutedOnALoadedRoster() {
+        isInformed = false;
+        firstAnswer = lost -> CompletableFuture.failedFuture(new IndeterminateOperationStateException("lost"));
+
+        assertUnknownAfter(lost -> loaded());
+
+        assertThat(roster.names()).isEmpty();
     }
 
     /** The repeated command finds the name taken. An update would find a conflict, and be made twice. */

@@ -117,7 +117,16 @@ class WorkerMergeTests {
         assertThat(copy(loadedIn(3)).remembers(2)).isFalse();
         assertThat(copy(refreshed).remembers(1)).isFalse();
         assertThat(refreshed.remembers(3)).isTrue();
-        assertThat(Roster.merge(loadedIn(1), loadedIn(1)).remembers(1)).isFalse();
+    }
+
+    @Test
+    void mergedCopiesOfOneTermVouchForItsCommandsUntilTheNextTerm() {
+        WorkerRoster merged = Roster.merge(loadedIn(1), loadedIn(1));
+        assertThat(merged.remembers(1)).isTrue();
+
+        merged.enter(2);
+
+        assertThat(merged.remembers(1)).isFalse();
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -411,7 +412,15 @@ class WorkerRosterTests {
         long token = begin(GOTHAM);
         UUID command = UUID.randomUUID();
         WorkerRoster tasks = roster;
-        assertThat(tasks.update(command, "Ada", 1_000, task("Ada").revision(), state("updated"), false, due(now), now))
+        assertThat(tasks.update(
+                        UUID.randomUUID(),
+                        "Ada",
+                        1_000,
+                        task("Ada").revision(),
+                        state("updated"),
+                        false,
+                        due(now),
+                        now))
                 .isEqualTo(Update.BUSY);
         long before = task("Ada").revision();
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
@@ -427,6 +436,22 @@ class WorkerRosterTests {
         }
         assertThat(stateOf("Ada")).isEqualTo("updated");
         begin(GOTHAM);
+    }
+
+    @Test
+    void duplicateOfARefusedUpdateIsRefusedAfterTheAttemptIsLost() {
+        enlist("Ada");
+        begin(GOTHAM);
+        UUID command = UUID.randomUUID();
+        long revision = task("Ada").revision();
+        Function<UUID, Update> update =
+                id -> roster.update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
+        assertThat(update.apply(command)).isEqualTo(Update.BUSY);
+
+        exchange(GOTHAM, 0, List.of());
+
+        assertThat(update.apply(command)).isEqualTo(Update.BUSY);
+        assertThat(update.apply(UUID.randomUUID())).isEqualTo(Update.MADE);
     }
 
     @Test

@@ -206,7 +206,8 @@ class ApplicationDatabaseTests {
         assertThat(committed.get(0).worker().trace()).isEqualTo("trace");
         Runnable save = () -> table.save(
                 Map.of(SITES, List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))),
-                Map.of(SITES, committed.stream().map(OutboxRow::receipt).toList()));
+                Map.of(SITES, committed.stream().map(OutboxRow::receipt).toList()),
+                Map.of());
         if (database == TestDatabase.SQLITE) { // has one writer at a time
             save.run();
         }

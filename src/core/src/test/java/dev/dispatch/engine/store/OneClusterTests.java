@@ -225,7 +225,7 @@ class OneClusterTests {
         InstanceTable instances = new InstanceTable(table);
         instances.register("shop", 0, "00");
         instances.compareAndSet("shop", 0, new Voters(1, Set.of(UUID.randomUUID())));
-        table.obey(() -> new Mandate(Mandate.State.GRANTED, 5, 1, ""));
+        table.obey(() -> new Mandate(Mandate.State.GRANTED, 5, 5, 1, ""));
         table.acquire();
         RosterId roster = new RosterId("items", 0);
         Consumer<String> save = name -> table.save(Map.of(

@@ -55,14 +55,16 @@ public final class SimulatedTable implements AutoCloseable {
         WorkerTable connected = new Delayed(before) {
             @Override
             public Map<Row, String> save(
-                    Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
+                    Map<RosterId, List<WorkerSnapshot>> workers,
+                    Map<RosterId, List<Receipt>> receipts,
+                    Map<RosterId, Long> firstTerms) {
                 if (deletesFirst) {
-                    super.save(Map.of(), receipts);
+                    super.save(Map.of(), receipts, firstTerms);
                 }
                 if (ignoresEpoch) {
                     release();
                 }
-                Map<Row, String> rejected = super.save(workers, receipts);
+                Map<Row, String> rejected = super.save(workers, receipts, firstTerms);
                 if (workers.values().stream().anyMatch(some -> !some.isEmpty())) {
                     saved.run();
                 }

@@ -12,6 +12,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
+import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -240,6 +241,28 @@ class WorkerStoreTests {
         assertThat(connections).hasValue(1);
         assertThat(living()).isEqualTo(7 * 53);
         assertThat(cluster.values()).allMatch(roster -> roster.isSaved(roster.position()));
+    }
+
+    /** The row's term decides against an unsaved change of another side, once the row is loaded again. */
+    @Test
+    void saveOfAWholeRosterRaisesOnlyTheTermsOfChangedWorkers() {
+        StoredRosters rosters = rosters();
+        roster(FIRST).enter(1);
+        enlist(FIRST, "unchanged", 1);
+        saveNext(rosters);
+        cluster.clear();
+        roster(FIRST).enter(2);
+        roster(FIRST).restore(table.find(FIRST, "unchanged0").orElseThrow());
+        enlist(FIRST, "changed", 1);
+        new InstanceTable(table).register("shop", 0, "00");
+        table.obey(() -> new Mandate(Mandate.State.GRANTED, 3, 3, 0, ""));
+        table.acquire();
+
+        rosters.stale.add(FIRST);
+        saveNext(rosters);
+
+        assertThat(sql.queryForList("SELECT name || ' ' || term FROM dispatch_workers", String.class))
+                .containsExactlyInAnyOrder("unchanged0 1", "changed0 3");
     }
 
     @Test

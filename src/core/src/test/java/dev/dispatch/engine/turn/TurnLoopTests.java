@@ -223,7 +223,7 @@ class TurnLoopTests {
     void turnsOfAnExchangeDoNotBeginIfAnInstanceWasLostMeanwhile() {
         WorkerRoster roster = rosterOf(1);
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
-        Mandate next = new Mandate(Mandate.State.GRANTED, 2, 1, "");
+        Mandate next = new Mandate(Mandate.State.GRANTED, 2, 2, 1, "");
         Rosters rosters = client.rosters();
         doAnswer(call -> {
                     Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));

@@ -40,7 +40,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    /** Repeats a command in a later term, if the roster {@linkplain WorkerRoster#remembers remembers} the first one. */
+    /** Repeats a command that may have run, if the roster {@linkplain WorkerRoster#remembers remembers} the commands of {@code firstTerm}. */
     record Repeat(long term, long firstTerm, RosterCommand<?> command) implements WorkerCommand<Object> {
         /** The answer if the command is not repeated. */
         public static final String FORGOTTEN = "forgotten";

@@ -1,0 +1,45 @@
+package dev.dispatch.engine.registry;
+
+import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.InTerm;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.Repeat;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Sends one command to its roster, as often as needed. Once it may have run, only a roster that can deduplicate it runs it. One thread. */
+final class Delivery<R> {
+    final int key;
+
+    private final Rosters rosters;
+    private final RosterCommand<R> command;
+
+    /** How many of the sent copies may have run. */
+    private int copies;
+
+    private long firstTerm;
+
+    Delivery(Rosters rosters, int key, RosterCommand<R> command) {
+        this.rosters = rosters;
+        this.key = key;
+        this.command = command;
+    }
+
+    /** The answer can also be {@link Repeat#FORGOTTEN}. */
+    @SuppressWarnings("unchecked") // the caller checks for that answer
+    CompletionStage<@Nullable R> send(Mandate mandate) {
+        if (copies++ == 0 || mandate.term() == 0) {
+            firstTerm = mandate.clusterTerm();
+            return rosters.submit(key, InTerm.of(mandate.term(), command));
+        }
+        return rosters.submit(key, (RosterCommand<R>) new Repeat(mandate.term(), firstTerm, command));
+    }
+
+    /** Notes an answer, and returns whether its roster was loaded. */
+    boolean receive(@Nullable R answer) {
+        if (answer == null) {
+            copies--;
+        }
+        return answer != null;
+    }
+}
