@@ -7,7 +7,7 @@ import dev.dispatch.engine.registry.protocol.WorkerCommand.Repeat;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Sends one command to its roster, as often as needed. Once it may have run, only a roster that can deduplicate it runs it. One thread. */
+/** Sends one command to its roster, as often as needed. A retry runs only on a roster that can deduplicate it. Not thread-safe. */
 final class Delivery<R> {
     final int key;
 
@@ -35,7 +35,7 @@ final class Delivery<R> {
         return rosters.submit(key, (RosterCommand<R>) new Repeat(mandate.term(), firstTerm, command));
     }
 
-    /** Notes an answer, and returns whether its roster was loaded. */
+    /** Returns false if the roster is not loaded yet; that copy has not run. */
     boolean receive(@Nullable R answer) {
         if (answer == null) {
             copies--;

@@ -84,11 +84,12 @@ public record RosterClient(
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
         int mergesBefore = merges.started();
         long start = nanoTime.getAsLong();
-        Mandate mandate = awaitMandate(start, REFUSED);
+        awaitMandate(start, REFUSED);
         requireWritable();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
+        Mandate mandate = awaitMandate(start, REFUSED); // the query may have waited for a failover
         List<Delivery<R>> deliveries = new ArrayList<>();
         commands.forEach((key, command) -> deliveries.add(new Delivery<>(rosters, key, command)));
         Map<Integer, R> answers;

@@ -24,7 +24,7 @@ record Lineage(long[] terms, long answersSince, boolean isStale) {
     }
 
     /** The earliest term that is kept; 0 if there is none. */
-    long firstTerm() {
+    long earliestTerm() {
         return terms.length == 0 ? 0 : terms[0];
     }
 
@@ -34,12 +34,14 @@ record Lineage(long[] terms, long answersSince, boolean isStale) {
     }
 
     Lineage entered(long term) {
-        return term <= term() ? this : new Lineage(termsWith(term), term() == 0 ? term : answersSince, isStale);
+        boolean begins = term() == 0 || answersSince > term(); // after a load, or a merge of equal terms
+        return term <= term() ? this : new Lineage(termsWith(term), begins ? term : answersSince, isStale);
     }
 
-    /** The lineage of a merged roster. A merge keeps all answers, but can lose changes up to the lower of the two terms. */
+    /** The lineage of a merged roster. A merge keeps all answers, but can lose the changes of the lower term, or of equal terms. */
     Lineage plus(Lineage other, boolean stale) {
-        long since = Math.max(Math.min(term(), other.term()) + 1, Math.max(answersSince, other.answersSince));
+        long safe = term() == other.term() ? term() + 1 : Math.max(term(), other.term());
+        long since = Math.max(safe, Math.max(answersSince, other.answersSince));
         return new Lineage(termsWith(other.terms), since, stale);
     }
 

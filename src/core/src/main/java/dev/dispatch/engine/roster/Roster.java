@@ -355,8 +355,8 @@ public abstract class Roster {
         return merged;
     }
 
-    /** The term in which this roster was loaded, or a later one; 0 if it has no terms. */
-    public long firstTerm() {
+    /** The earliest term that this roster knows; 0 without terms. A worker of an earlier term has not changed since the load. */
+    public long earliestTerm() {
         return 0;
     }
 

@@ -238,12 +238,13 @@ public final class WorkerRoster extends Roster {
      * Whether this roster can deduplicate a command that was first sent in this term. A load loses answers, and a merge can lose changes.
      */
     public boolean remembers(long term) {
+        // A merge of equal terms counts from the next term on. Until then, all retries would fail
         return term >= Math.min(lineage.answersSince(), lineage.term());
     }
 
     @Override
-    public long firstTerm() {
-        return lineage.firstTerm();
+    public long earliestTerm() {
+        return lineage.earliestTerm();
     }
 
     @Override
@@ -532,13 +533,13 @@ public final class WorkerRoster extends Roster {
             Deadline next,
             long now) {
         int slot = workers.find(name);
-        Integer made = processed.answerTo(command, now);
-        if (made != null && made == 0) {
-            return Update.BUSY;
-        }
-        if (made != null) {
+        Integer updated = processed.answerTo(command, now);
+        if (updated != null && updated > 0) {
             confirm(slot);
             return Update.MADE;
+        }
+        if (updated != null) {
+            return Update.BUSY;
         }
         if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
             return Update.OUTDATED;
@@ -551,7 +552,7 @@ public final class WorkerRoster extends Roster {
             if (entry.attempt() == null) {
                 return Update.OUTDATED;
             }
-            // A lost attempt leaves the revision as it is. A duplicate would then succeed, while its caller retries
+            // An attempt that is given up keeps the revision. A duplicate would then succeed, while its caller retries
             // with a new command
             processed.record(command, 0, now);
             return Update.BUSY;

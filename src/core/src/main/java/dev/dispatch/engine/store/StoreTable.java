@@ -68,12 +68,12 @@ public interface StoreTable {
     /**
      * Also deletes rows of the outbox, each in the transaction that saves its worker.
      *
-     * @param firstTerms the {@link Roster#firstTerm} of the rosters that are saved whole
+     * @param earliestTerms the {@link Roster#earliestTerm} of the rosters that are saved whole
      */
     default Map<Row, String> save(
             Map<RosterId, List<WorkerSnapshot>> workers,
             Map<RosterId, List<Receipt>> receipts,
-            Map<RosterId, Long> firstTerms) {
+            Map<RosterId, Long> earliestTerms) {
         return save(workers);
     }
 

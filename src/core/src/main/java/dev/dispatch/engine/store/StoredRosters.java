@@ -290,18 +290,18 @@ final class StoredRosters {
         while (rest.hasNext()) {
             long now = clock.millis();
             Map<RosterId, UnsavedChanges> batch = new HashMap<>();
-            Map<RosterId, Long> firstTerms = new HashMap<>();
+            Map<RosterId, Long> earliestTerms = new HashMap<>();
             for (int rows = 0; rest.hasNext() && rows < table.batchSize(); ) {
                 RosterId id = rest.next();
                 Roster roster = rosters(id.kind()).copy(id.key());
                 if (roster != null && !roster.isStale()) {
                     UnsavedChanges changes = withUnlisted(roster, stale.contains(id));
                     batch.put(id, changes);
-                    firstTerms.put(id, roster.firstTerm());
+                    earliestTerms.put(id, roster.earliestTerm());
                     rows += changes.workers().size();
                 }
             }
-            write(batch, firstTerms);
+            write(batch, earliestTerms);
             // Of another instance's roster, a worker that the copy lacks may be a new one that its owner has just saved
             if (areOwn) {
                 endMissing(batch, now);
@@ -331,7 +331,7 @@ final class StoredRosters {
         });
     }
 
-    private void write(Map<RosterId, UnsavedChanges> batch, Map<RosterId, Long> firstTerms) {
+    private void write(Map<RosterId, UnsavedChanges> batch, Map<RosterId, Long> earliestTerms) {
         Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
         Map<RosterId, List<Receipt>> receipts = new HashMap<>();
         batch.forEach((id, changes) -> {
@@ -340,17 +340,17 @@ final class StoredRosters {
                 receipts.put(id, changes.receipts());
             }
         });
-        write(workers, receipts, firstTerms);
+        write(workers, receipts, earliestTerms);
     }
 
     private void write(
             Map<RosterId, List<WorkerSnapshot>> workers,
             Map<RosterId, List<Receipt>> receipts,
-            Map<RosterId, Long> firstTerms) {
+            Map<RosterId, Long> earliestTerms) {
         // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
         // This barrier reaches the backups after the changes. It also raises the roster's term to that of the rows
         askAll(workers, (id, unused) -> markSaved(id, 0, false));
-        Map<Row, String> rejections = table.save(workers, receipts, firstTerms);
+        Map<Row, String> rejections = table.save(workers, receipts, earliestTerms);
         Set<Name> refused = new HashSet<>();
         rejections.forEach((row, reason) -> refused.add(reject(row, reason)));
         workers.forEach((id, saved) -> saved.forEach(worker -> {

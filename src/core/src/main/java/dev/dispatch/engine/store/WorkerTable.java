@@ -306,7 +306,7 @@ class WorkerTable extends Database implements StoreTable {
     public Map<Row, String> save(
             Map<RosterId, List<WorkerSnapshot>> workers,
             Map<RosterId, List<Receipt>> receipts,
-            Map<RosterId, Long> firstTerms) {
+            Map<RosterId, Long> earliestTerms) {
         workers.values().forEach(states -> states.forEach(this::measure));
         Map<RosterId, Map<String, List<Receipt>>> byName = new HashMap<>();
         receipts.forEach((id, some) -> byName.put(id, some.stream().collect(Collectors.groupingBy(Receipt::name))));
@@ -319,7 +319,7 @@ class WorkerTable extends Database implements StoreTable {
                 workers,
                 batchSize(),
                 UPSERT.expiringBefore(expiredBefore),
-                row -> WorkerRow.values(row.roster(), row.worker(), termOf(row, firstTerms)),
+                row -> WorkerRow.values(row.roster(), row.worker(), termOf(row, earliestTerms)),
                 (jdbc, rows) -> Outbox.delete(jdbc, rows.stream().flatMap(applied)));
         // Left are the rows that found no worker, and those of rejected workers, which must not be applied again
         Set<Receipt> rest =
@@ -340,9 +340,9 @@ class WorkerTable extends Database implements StoreTable {
      * A changed worker gets the term of the save, so a change from just before a failover wins a merge. A worker that is as it was loaded
      * keeps its term, or it would outrank an unsaved change of another side.
      */
-    private long termOf(Row row, Map<RosterId, Long> firstTerms) {
+    private long termOf(Row row, Map<RosterId, Long> earliestTerms) {
         long own = WorkerEntry.of(row.worker()).term();
-        return own < firstTerms.getOrDefault(row.roster(), 0L) ? own : Math.max(own, term());
+        return own < earliestTerms.getOrDefault(row.roster(), 0L) ? own : Math.max(own, term());
     }
 
     @Override

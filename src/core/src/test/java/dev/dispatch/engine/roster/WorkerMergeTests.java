@@ -124,9 +124,24 @@ class WorkerMergeTests {
         WorkerRoster merged = Roster.merge(loadedIn(1), loadedIn(1));
         assertThat(merged.remembers(1)).isTrue();
 
-        merged.enter(2);
+        merged.enter(3);
 
-        assertThat(merged.remembers(1)).isFalse();
+        assertThat(merged.remembers(2))
+                .as("a term that only a later instance had")
+                .isFalse();
+    }
+
+    @Test
+    void mergedCopiesOfTwoTermsVouchOnlyForTheHigherOne() {
+        WorkerRoster later = loadedIn(1);
+        later.enter(4);
+        WorkerRoster earlier = loadedIn(1);
+        earlier.enter(2);
+
+        WorkerRoster merged = Roster.merge(later, earlier);
+
+        assertThat(merged.remembers(3)).isFalse();
+        assertThat(merged.remembers(4)).isTrue();
     }
 
     @Test

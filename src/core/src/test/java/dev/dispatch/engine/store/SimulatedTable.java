@@ -57,14 +57,14 @@ public final class SimulatedTable implements AutoCloseable {
             public Map<Row, String> save(
                     Map<RosterId, List<WorkerSnapshot>> workers,
                     Map<RosterId, List<Receipt>> receipts,
-                    Map<RosterId, Long> firstTerms) {
+                    Map<RosterId, Long> earliestTerms) {
                 if (deletesFirst) {
-                    super.save(Map.of(), receipts, firstTerms);
+                    super.save(Map.of(), receipts, earliestTerms);
                 }
                 if (ignoresEpoch) {
                     release();
                 }
-                Map<Row, String> rejected = super.save(workers, receipts, firstTerms);
+                Map<Row, String> rejected = super.save(workers, receipts, earliestTerms);
                 if (workers.values().stream().anyMatch(some -> !some.isEmpty())) {
                     saved.run();
                 }
