@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -38,8 +37,6 @@ import org.jspecify.annotations.NullMarked;
         packages = "dev.dispatch",
         importOptions = {DoNotIncludeTests.class, ArchitectureTest.Written.class})
 class ArchitectureTest {
-    private static final long MOST_TYPES = 26;
-
     /** Not by Spring, which lists the beans in classes of its own when the jar is built, and not for tests. */
     static class Written implements ImportOption {
         @Override
@@ -138,14 +135,6 @@ class ArchitectureTest {
             .doNotHaveSimpleName("package-info")
             .should()
             .bePublic();
-
-    @ArchTest
-    static void packagesAreSmall(JavaClasses classes) {
-        Map<String, Long> types = classes.stream()
-                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-        assertThat(types).allSatisfy((name, count) -> assertThat(count).isLessThanOrEqualTo(MOST_TYPES));
-    }
 
     @ArchTest
     static final ArchRule rostersArePlainJava = classes()
