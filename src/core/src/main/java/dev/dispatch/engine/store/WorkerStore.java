@@ -22,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -146,7 +147,7 @@ public final class WorkerStore {
     }
 
     /**
-     * Begins to load and save the workers of these kinds.
+     * Begins to load and save the workers of these kinds. Both maps may grow later.
      *
      * @param keepEnded how long the ended workers of each kind can be found
      * @param isAwaited whether callers wait for the store
@@ -189,7 +190,12 @@ public final class WorkerStore {
     }
 
     private <T> T lookUp(Callable<T> query) {
-        Future<T> answer = lookups.submit(query);
+        Future<T> answer;
+        try {
+            answer = lookups.submit(query);
+        } catch (RejectedExecutionException e) {
+            throw new WorkersUnavailableException("The application has stopped", e);
+        }
         try {
             return answer.get(LOOKUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException e) {
@@ -246,8 +252,10 @@ public final class WorkerStore {
         loop.stop(() -> false); // others may be stopping, too
     }
 
-    /** Disconnects. */
+    /** Disconnects, and ends the threads of the store without a last save. */
     public void close() {
+        lookups.shutdown();
+        loop.abort();
         if (instances != null) {
             instances.close();
         }
