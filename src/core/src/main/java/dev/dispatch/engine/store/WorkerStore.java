@@ -184,6 +184,11 @@ public final class WorkerStore {
                 : lookUp(() -> new EndedRows(reader).list(kind, search, since, page, size));
     }
 
+    /** What waits in the outbox, for all kinds. Any thread may call it; it fails as {@link #findEnded} does. */
+    public List<OutboxBacklog> outboxBacklog() {
+        return outbox == null ? List.of() : lookUp(() -> OutboxBacklog.of(reader));
+    }
+
     /** Whether no name contains this text, which a database may refuse. */
     private static boolean isImpossible(String text) {
         return text.codePointCount(0, text.length()) > WorkerName.MAX_LENGTH || text.contains("\0");
