@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of a worker.
  *
- * @param center the name of the instance that owns the worker, such as Gotham
+ * @param center the name of the instance that owns the worker: its host and port, such as {@code shop-7d9f:5701}, unless {@code dispatch.city} is set
  * @param nextTurn null if none is due before somebody updates or runs the worker
  * @param lastFailure why the last attempt of the present turn failed; null if none has
  */

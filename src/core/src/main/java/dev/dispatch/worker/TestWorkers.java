@@ -43,7 +43,11 @@ public final class TestWorkers<S> extends KindWorkers<S> {
         return clock.now();
     }
 
-    /** Advances the clock, and runs each due turn at its deadline. */
+    /**
+     * Advances the clock, and runs each due turn at its deadline.
+     *
+     * @throws AssertionError if an assertion fails in a turn; the clock then stays at the time of that turn
+     */
     public void pass(Duration time) {
         clock.pass(time);
     }

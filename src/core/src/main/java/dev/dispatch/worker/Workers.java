@@ -60,10 +60,13 @@ public interface Workers<S> {
      */
     S update(String name, UnaryOperator<S> change);
 
-    /** Makes a turn due now, and returns false if there is no such worker or it is paused. The times of the schedule stay as they are. */
+    /**
+     * Makes a turn due now, and returns false if there is no such worker or it is paused. During an attempt, it adds a turn after the present
+     * one. Between two attempts of a failing turn, it only brings the retry forward. The schedule and the backoff stay as they are.
+     */
     boolean run(String name);
 
-    /** Pauses a worker until {@link #resume}, and returns false if there is none of this name. */
+    /** Pauses a worker until {@link #resume}, and returns false if there is none of this name. A turn that has begun goes on. */
     boolean pause(String name);
 
     /** Ends a pause, and returns false if there is no such worker. */

@@ -304,4 +304,25 @@ class ScheduleTests {
         assertThat(ids.subList(1, 4)).doesNotHaveDuplicates();
         assertThat(ids.get(4)).isEqualTo(ids.get(3));
     }
+
+    @Test
+    void timesBetweenMillisecondsAreRoundedUp() {
+        schedule = state -> Schedule.at(START.plusNanos(turns.isEmpty() ? 5_200_000 : 6_200_000));
+        enlistAda(START).pass(ofDays(1));
+        assertThat(turns).containsExactly(START.plusMillis(6), START.plusMillis(7));
+    }
+
+    @Test
+    void delayBetweenMillisecondsIsRoundedUp() {
+        work = (state, turn) -> turn.next(Duration.ofNanos(1_200_000));
+        enlistAda(START, Schedule.once()).pass(Duration.ofMillis(2));
+        assertThat(turns).containsExactly(START, START.plusMillis(2));
+    }
+
+    @Test
+    void clockThatStartsBetweenMillisecondsReachesATimeThatCountsFromItsStart() {
+        Instant start = START.plusNanos(200_000);
+        enlistAda(start, Schedule.at(start.plus(ofDays(1)))).pass(ofDays(1));
+        assertThat(turns).hasSize(1);
+    }
 }

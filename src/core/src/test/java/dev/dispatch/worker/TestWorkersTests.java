@@ -3,6 +3,7 @@ package dev.dispatch.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -276,5 +277,24 @@ class TestWorkersTests {
         workers.get(0).enlist("Ada", new Counter(0));
         workers.get(0).pass(Duration.ZERO);
         assertThat(turns(workers.get(0), "Ada")).isEqualTo(1);
+    }
+
+    @Test
+    void failedAssertionOfATurnFailsTheTest() {
+        AssertionError failed = new AssertionError("Expected no mail");
+        TestWorkers<String> workers = new TestWorkers<>(
+                (state, turn) -> {
+                    if (turn.name().equals("Ada")) {
+                        throw failed;
+                    }
+                    return "done";
+                },
+                String.class,
+                START);
+        workers.enlist(Map.of("Ada", "new", "Bob", "new"));
+
+        assertThatThrownBy(() -> workers.pass(Duration.ofSeconds(5))).isSameAs(failed);
+
+        assertThat(workers.stream()).extracting(Status::state).containsOnly("new", "done");
     }
 }

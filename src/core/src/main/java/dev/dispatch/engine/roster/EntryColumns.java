@@ -103,7 +103,8 @@ final class EntryColumns extends WorkerColumns {
                 numbers[row + VERSION],
                 numbers[row + LAST_DUE_AT],
                 tookMillis,
-                0,
+                Holds.NONE,
+                ManualRuns.NONE,
                 false,
                 0,
                 null,
@@ -127,6 +128,7 @@ final class EntryColumns extends WorkerColumns {
         boolean sleeps = entry.attempt() == null
                 && entry.failure() == null
                 && entry.heldUntil() == 0
+                && !entry.runs().addsTurn()
                 && entry.losses() == 0
                 && !entry.paused()
                 && (history == null || history.tookMillis() == entry.tookMillis());

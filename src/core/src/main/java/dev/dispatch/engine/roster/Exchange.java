@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
  * @param running the tokens of attempts without a result yet
  * @param term see {@link WorkerRoster#enter}
+ * @param isStopping whether the process stops gracefully, and no longer waits for its running attempts. Their loss then counts as no crash
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record Exchange(
@@ -24,14 +25,28 @@ public record Exchange(
         long firstToken,
         Results results,
         long[] running,
-        long term) {
+        long term,
+        boolean isStopping) {
     public Exchange {
         host = host.intern(); // each history refers to it
     }
 
+    /** An exchange of a process that goes on. */
+    public Exchange(
+            Placement here,
+            UUID process,
+            String host,
+            @Nullable Request request,
+            long firstToken,
+            Results results,
+            long[] running,
+            long term) {
+        this(here, process, host, request, firstToken, results, running, term, false);
+    }
+
     /** The same from a former home. */
     public Exchange fromElsewhere() {
-        return new Exchange(here, process, host, null, firstToken, results, running, term);
+        return new Exchange(here, process, host, null, firstToken, results, running, term, isStopping);
     }
 
     /**
@@ -75,6 +90,9 @@ public record Exchange(
     public interface Watcher {
         /** A turn is due at this time, earlier than the last answer or call said. */
         void dueAt(long time);
+
+        /** The attempt with this token must not begin any more, because its worker was paused or terminated. */
+        void withdrawn(long token);
 
         /** The roster has moved, or another object takes its place. No more calls follow. */
         void replaced();

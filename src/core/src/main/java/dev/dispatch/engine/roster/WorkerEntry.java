@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param version raised by each change; the higher one wins in the store, and in a merge of equal terms
  * @param lastDueAt the deadline of the last turn that was committed; {@link #NO_TURN} before the first
  * @param tookMillis the duration of the last attempt that has ended
- * @param heldUntil no attempt begins before
  * @param losses how many processes in a row were lost during an attempt
  * @param failure the last one; null if no attempt has ever failed
  * @param attempt the one that runs; null if none does
@@ -34,7 +33,8 @@ public record WorkerEntry(
         long version,
         long lastDueAt,
         int tookMillis,
-        long heldUntil,
+        Holds holds,
+        ManualRuns runs,
         boolean paused,
         int losses,
         @Nullable Failure failure,
@@ -58,6 +58,8 @@ public record WorkerEntry(
             .thenComparing(WorkerEntry::state, Arrays::compare)
             .thenComparing(WorkerEntry::paused)
             .thenComparingLong(WorkerEntry::heldUntil)
+            .thenComparing(WorkerEntry::holds, WorkerEntry::compareAsText)
+            .thenComparing(WorkerEntry::runs, WorkerEntry::compareAsText)
             .thenComparingLong(WorkerEntry::lastDueAt)
             .thenComparingLong(WorkerEntry::schedule)
             .thenComparingLong(WorkerEntry::plannedAt)
@@ -65,9 +67,7 @@ public record WorkerEntry(
             .thenComparingInt(WorkerEntry::losses)
             .thenComparingInt(WorkerEntry::tookMillis)
             .thenComparing(entry -> String.valueOf(entry.failure))
-            .thenComparing(
-                    WorkerEntry::history,
-                    (a, b) -> Objects.equals(a, b) ? 0 : String.valueOf(a).compareTo(String.valueOf(b)));
+            .thenComparing(WorkerEntry::history, WorkerEntry::compareAsText);
 
     public static final SortKeys<WorkerEntry> SORT_KEYS = new SortKeys<>(
             WorkerEntry.class,
@@ -139,12 +139,31 @@ public record WorkerEntry(
 
     /** The entry of a new worker. */
     public WorkerEntry(byte[] state, Deadline first, long now) {
-        this(state, now, NO_TURN, 0, 0, false, 0, null, null, first.schedule(), first.plannedAt(), 0, 0, null);
+        this(
+                state,
+                now,
+                NO_TURN,
+                0,
+                Holds.NONE,
+                ManualRuns.NONE,
+                false,
+                0,
+                null,
+                null,
+                first.schedule(),
+                first.plannedAt(),
+                0,
+                0,
+                null);
     }
 
     /** The entry of a worker of a {@link WorkerRoster}. */
     public static WorkerEntry of(WorkerSnapshot worker) {
         return (WorkerEntry) worker.state();
+    }
+
+    private static int compareAsText(@Nullable Record a, @Nullable Record b) {
+        return Objects.equals(a, b) ? 0 : String.valueOf(a).compareTo(String.valueOf(b));
     }
 
     /** Compares the state by content, so that an owner and its backups find the same duplicates in a merge. */
@@ -168,6 +187,11 @@ public record WorkerEntry(
     /** How many attempts of the present turn have failed. */
     public int failedAttempts() {
         return failure == null ? 0 : failure.attempts();
+    }
+
+    /** No attempt begins before this time. */
+    public long heldUntil() {
+        return holds.until();
     }
 
     public boolean isFailing() {
@@ -194,19 +218,19 @@ public record WorkerEntry(
         return Math.max(dueAt, version);
     }
 
-    /** With null, forgets an attempt that has not begun. */
+    /** Begins an attempt, so all holds have expired. With null, forgets an attempt that has no result. */
     WorkerEntry running(@Nullable Attempt next) {
-        return with(version, tookMillis, heldUntil, paused, losses, failure, next);
+        return with(version, tookMillis, next == null ? holds : Holds.NONE, runs, paused, losses, failure, next);
     }
 
-    WorkerEntry held(long until) {
-        return with(version, tookMillis, until, paused, losses, failure, attempt);
+    WorkerEntry held(Holds next) {
+        return with(version, tookMillis, next, runs, paused, losses, failure, attempt);
     }
 
     /** The process has ended during the attempt, perhaps because of it. */
     WorkerEntry lost(Attempt ended, long now, long nextVersion) {
         int lost = losses + 1;
-        long until = lost == SUSPICIOUS_LOSSES ? now + HOLD_AFTER_LOSSES_MILLIS : heldUntil;
+        Holds nextHolds = lost == SUSPICIOUS_LOSSES ? holds.forRestart(now + HOLD_AFTER_LOSSES_MILLIS) : holds;
         Failure cause = isSuspect()
                 ? failure(
                         ended,
@@ -215,7 +239,7 @@ public record WorkerEntry(
                                 .formatted(lost),
                         0)
                 : failure;
-        return with(nextVersion, tookMillis, until, paused || isSuspect(), lost, cause, null);
+        return with(nextVersion, tookMillis, nextHolds, runs, paused || isSuspect(), lost, cause, null);
     }
 
     WorkerEntry committed(byte[] nextState, Deadline next, Attempt ended, int took, long nextVersion) {
@@ -224,7 +248,8 @@ public record WorkerEntry(
                 nextVersion,
                 turnDueAt(ended.dueAt()),
                 took,
-                heldUntil,
+                holds,
+                ManualRuns.NONE,
                 paused,
                 0,
                 past(),
@@ -240,21 +265,23 @@ public record WorkerEntry(
         return with(
                 nextVersion,
                 result.tookMillis(),
-                heldUntil,
+                holds,
+                runs.retriesAtOnce() ? runs.withEarlyRetry() : runs,
                 paused,
                 0,
                 failure(ended, now, result.failure(), result.cause()),
                 null);
     }
 
-    WorkerEntry updated(byte[] nextState, boolean isEqual, Deadline next, long nextVersion) {
+    WorkerEntry updated(byte[] nextState, boolean isEqual, Deadline next, long now, long nextVersion) {
         int nextEdit = isEqual || Arrays.equals(state, nextState) ? edit : checksum(nextState);
         return new WorkerEntry(
                 nextState,
                 nextVersion,
                 lastDueAt,
                 tookMillis,
-                0,
+                holds.forUpdate(0),
+                runs.afterUpdate(next.at() <= now),
                 paused,
                 losses,
                 past(),
@@ -280,7 +307,8 @@ public record WorkerEntry(
                 version,
                 lastDueAt,
                 tookMillis,
-                heldUntil,
+                holds,
+                runs,
                 paused,
                 losses,
                 failure,
@@ -292,8 +320,18 @@ public record WorkerEntry(
                 history);
     }
 
-    WorkerEntry steered(boolean nowPaused, long nextVersion) {
-        return with(nextVersion, tookMillis, 0, nowPaused, 0, failure, attempt);
+    /** After a call of {@code run}; {@code isEarly} says that the worker was not due yet. */
+    WorkerEntry afterRun(boolean isEarly, long nextVersion) {
+        ManualRuns betweenAttempts = isEarly && isFailing() ? runs.withEarlyRetry() : runs;
+        ManualRuns next = attempt == null ? betweenAttempts : runs.duringAttempt();
+        return with(nextVersion, tookMillis, holds, next, paused, losses, failure, attempt);
+    }
+
+    /** Only the end of a pause resets the count of losses. */
+    WorkerEntry withPaused(boolean isPaused, long nextVersion) {
+        return paused && !isPaused
+                ? with(nextVersion, tookMillis, holds.forRestart(0), runs, false, 0, failure, attempt)
+                : with(nextVersion, tookMillis, holds, runs, isPaused, losses, failure, attempt);
     }
 
     /** The entry after a change in a term. */
@@ -303,7 +341,8 @@ public record WorkerEntry(
                 version,
                 lastDueAt,
                 tookMillis,
-                heldUntil,
+                holds,
+                runs,
                 paused,
                 losses,
                 failure,
@@ -319,7 +358,8 @@ public record WorkerEntry(
     private WorkerEntry with(
             long nextVersion,
             int took,
-            long until,
+            Holds nextHolds,
+            ManualRuns nextRuns,
             boolean isPaused,
             int lost,
             @Nullable Failure last,
@@ -329,7 +369,8 @@ public record WorkerEntry(
                 nextVersion,
                 lastDueAt,
                 took,
-                until,
+                nextHolds,
+                nextRuns,
                 isPaused,
                 lost,
                 last,

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
@@ -75,6 +76,9 @@ public final class WorkerRoster extends Roster {
     /** The first token of the latest exchange, by process. An earlier one can arrive later, and must change nothing. */
     private final Map<UUID, Long> exchanges = new TreeMap<>();
 
+    /** The processes that have announced a graceful stop; see {@link Exchange#isStopping}. */
+    private final Set<UUID> stopping = new TreeSet<>();
+
     /** The rows of the outbox that are applied and may not be deleted yet, each with the position after its effect. */
     private final Map<Receipt, Long> receipts = new LinkedHashMap<>();
 
@@ -104,6 +108,12 @@ public final class WorkerRoster extends Roster {
             if (dueAt < announced && watcher != null) {
                 announced = dueAt;
                 watcher.dueAt(dueAt);
+            }
+        }
+
+        void withdraw(@Nullable Attempt attempt) {
+            if (attempt != null && watcher != null) {
+                watcher.withdrawn(attempt.token());
             }
         }
 
@@ -143,6 +153,7 @@ public final class WorkerRoster extends Roster {
             String[] traces,
             UUID[] processes,
             long[] exchanges,
+            List<UUID> stopping,
             Receipt[] receipts,
             long[] positions,
             List<Receipt> awaited,
@@ -181,6 +192,7 @@ public final class WorkerRoster extends Roster {
         restored.load(snapshot);
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
+        restored.stopping.addAll(extras.stopping());
         restored.awaited.addAll(extras.awaited());
         restored.lineage = new Lineage(extras.terms(), extras.answersSince(), extras.isStale());
         extras.ends().forEach(restored.ends::add);
@@ -212,6 +224,7 @@ public final class WorkerRoster extends Roster {
                 traces.values().toArray(String[]::new),
                 exchanges.keySet().toArray(UUID[]::new),
                 exchanges.values().stream().mapToLong(Long::longValue).toArray(),
+                List.copyOf(stopping),
                 receipts.keySet().toArray(Receipt[]::new),
                 receipts.values().stream().mapToLong(Long::longValue).toArray(),
                 List.copyOf(awaited),
@@ -335,6 +348,7 @@ public final class WorkerRoster extends Roster {
         Attempt attempt = workers.entry(slot).attempt();
         if (attempt != null) {
             orphans.put(workers.name[slot], attempt);
+            home.withdraw(attempt);
         }
     }
 
@@ -361,6 +375,7 @@ public final class WorkerRoster extends Roster {
     protected void addMerged(Roster side) {
         WorkerRoster other = (WorkerRoster) side;
         activity.merge(other.activity);
+        stopping.addAll(other.stopping);
         isMerged = true;
         other.exchanges.forEach((process, token) -> exchanges.merge(process, token, Math::max));
         other.receipts.forEach((receipt, position) -> receipts.merge(receipt, position, Math::max));
@@ -419,31 +434,31 @@ public final class WorkerRoster extends Roster {
             receipts.put(row, changes.end());
         }
 
-        hold(row.name(), isDone && !isFollowed ? 0 : now + OUTBOX_MILLIS);
+        holdForOutbox(row.name(), isDone && !isFollowed ? 0 : now + OUTBOX_MILLIS);
         return isDone;
     }
 
     /** Holds the turn of a loaded worker until its rows of the outbox are applied, which may end it. */
     public void awaitOutbox(Receipt row) {
         awaited.add(row);
-        hold(row.name(), UNTIL_FIRST_HOME);
+        holdForOutbox(row.name(), UNTIL_FIRST_HOME);
     }
 
     /** The wait for the outbox begins when turns could: the cluster may have had too few instances since the load. */
     private void limitHolds(long now) {
         awaited.clear();
         for (int slot = 0; slot < workers.size(); slot++) {
-            if (workers.entry(slot).heldUntil() == UNTIL_FIRST_HOME) {
-                workers.set(slot, workers.entry(slot).held(now + OUTBOX_MILLIS));
+            if (workers.entry(slot).holds().outbox() == UNTIL_FIRST_HOME) {
+                holdForOutbox(workers.name[slot], now + OUTBOX_MILLIS);
             }
         }
     }
 
-    /** A suspect keeps its own hold. */
-    private void hold(String name, long until) {
+    private void holdForOutbox(String name, long until) {
         int slot = workers.find(name);
-        if (slot != NameIndex.ABSENT && !workers.entry(slot).isSuspect()) {
-            workers.set(slot, workers.entry(slot).held(until));
+        if (slot != NameIndex.ABSENT) {
+            WorkerEntry entry = workers.entry(slot);
+            workers.set(slot, entry.held(entry.holds().forOutbox(until)));
         }
     }
 
@@ -548,7 +563,7 @@ public final class WorkerRoster extends Roster {
         if (entry.attempt() != null || entry.revision() != revision) {
             // A flood of conflicting updates must not keep a due turn from beginning
             boolean isStarved = entry.attempt() == null && workers.nextTurnAt[slot] < now - HOLD_MILLIS;
-            workers.set(slot, isStarved ? entry : entry.held(now + HOLD_MILLIS));
+            workers.set(slot, isStarved ? entry : entry.held(entry.holds().forUpdate(now + HOLD_MILLIS)));
             if (entry.attempt() == null) {
                 return Update.OUTDATED;
             }
@@ -558,7 +573,8 @@ public final class WorkerRoster extends Roster {
             return Update.BUSY;
         }
         keepWait(slot, now);
-        change(slot, entry.updated(state, isEqual, next, nextVersion(entry, now)), next.at(), true);
+        long dueAt = entry.runs().addsTurn() ? Math.min(now, next.at()) : next.at();
+        change(slot, entry.updated(state, isEqual, next, now, nextVersion(entry, now)), dueAt, true);
         processed.record(command, 1, now);
         return Update.MADE;
     }
@@ -584,7 +600,7 @@ public final class WorkerRoster extends Roster {
 
     /** How somebody intervenes in the turns of workers. */
     public enum Steering {
-        /** The next turn is due now. Does not apply to paused workers. */
+        /** The next attempt is due now. During an attempt, adds a turn. Does not apply to paused workers. */
         RUN,
         PAUSE,
         RESUME
@@ -601,22 +617,34 @@ public final class WorkerRoster extends Roster {
         }
         int steered = 0;
         for (int slot : selection.slots(workers)) {
-            WorkerEntry entry = workers.entry(slot);
-            long next = workers.nextTurnAt[slot];
-            if (steering == Steering.RUN) {
-                if (entry.paused()) {
-                    continue;
-                }
-                // Another time than that of the running attempt tells that one more is wanted
-                next = entry.attempt() == null
-                        ? Math.min(next, now)
-                        : entry.attempt().dueAt() - 1;
+            if (steering != Steering.RUN || !workers.entry(slot).paused()) {
+                steer(slot, steering, now);
+                steered++;
             }
-            keepWait(slot, now);
-            change(slot, entry.steered(steering == Steering.PAUSE, nextVersion(entry, now)), next, true);
-            steered++;
         }
         return processed.record(command, steered, now);
+    }
+
+    private void steer(int slot, Steering steering, long now) {
+        WorkerEntry entry = workers.entry(slot);
+        long next = workers.nextTurnAt[slot];
+        long version = nextVersion(entry, now);
+        keepWait(slot, now);
+        if (steering == Steering.RUN) {
+            boolean isEarly = entry.attempt() == null && now < next;
+            change(slot, entry.afterRun(isEarly, version), isEarly ? now : next, true);
+        } else {
+            change(slot, entry.withPaused(steering == Steering.PAUSE, version), next, true);
+            withdrawIfPaused(slot);
+        }
+    }
+
+    /** An attempt that is handed out may still wait for a thread. */
+    private void withdrawIfPaused(int slot) {
+        WorkerEntry entry = workers.entry(slot);
+        if (entry.paused()) {
+            home.withdraw(entry.attempt());
+        }
     }
 
     /**
@@ -674,6 +702,10 @@ public final class WorkerRoster extends Roster {
             return new Answer(new long[0]);
         }
         enter(exchange.term());
+        if (exchange.isStopping()) {
+            stopping.add(exchange.process());
+        }
+        boolean wasWatched = isServedBy(exchange.here().centerId());
         Request request = exchange.request();
         if (request != null) {
             exchanges.keySet().retainAll(request.processes());
@@ -701,10 +733,14 @@ public final class WorkerRoster extends Roster {
         if (request == null) {
             return new Answer(revoked);
         }
+        stopping.retainAll(request.processes());
         Answer answer = handOut(exchange, request, revoked, now);
         home.watcher = watcher;
         home.announced = answer.nextTurnAt();
         home.awaitsSave = answer.awaitsSave();
+        if (watcher != null && !wasWatched) {
+            Arrays.stream(workers.running()).forEach(this::withdrawIfPaused);
+        }
         return answer;
     }
 
@@ -780,7 +816,7 @@ public final class WorkerRoster extends Roster {
             Attempt attempt = Objects.requireNonNull(entry.attempt());
             if (!isOver(attempt, exchange, running)) {
                 running.remove(attempt.token());
-            } else if (attempt.process().equals(exchange.process())) {
+            } else if (attempt.process().equals(exchange.process()) || stopping.contains(attempt.process())) {
                 change(slot, entry.running(null), attempt.dueAt(), false); // an answer was lost, or the process stops
             } else {
                 lose(slot, entry, attempt, now);
@@ -829,7 +865,9 @@ public final class WorkerRoster extends Roster {
             return;
         }
         long due = result.next().at();
-        long next = workers.nextTurnAt[slot] == attempt.dueAt() ? due : Math.min(now, due);
+        boolean isRequested =
+                result.isFailure() ? entry.runs().retriesAtOnce() : entry.runs().addsTurn();
+        long next = isRequested ? Math.min(now, due) : due;
         boolean isListed = isToBeSaved || entry.paused() || period(slot, attempt.dueAt()) != period(slot, next);
         change(slot, ended, result.line(attempt), next, isListed);
     }

@@ -8,23 +8,42 @@ import java.time.ZoneOffset;
 
 /** One turn at a time. */
 public final class At extends Timing {
+    private static final int TYPE = 3;
     private static final Instant EARLIEST = Instant.EPOCH.minus(FOREVER);
     private static final Instant LATEST = Instant.EPOCH.plus(FOREVER);
 
+    /** Rounded up. */
     private final long time;
 
-    private At(long time) {
-        super(3, time);
-        this.time = time;
+    /** Rounded down. Released versions have stored this value as fingerprint and as deadline, so a turn at this time counts as taken. */
+    private final long truncated;
+
+    private At(Instant exact) {
+        super(TYPE, exact.toEpochMilli());
+        this.time = ceilMillis(exact);
+        this.truncated = exact.toEpochMilli();
     }
 
     public static Timing of(Instant time) {
-        return time.isAfter(LATEST) ? new Never() : new At((time.isBefore(EARLIEST) ? EARLIEST : time).toEpochMilli());
+        return time.isAfter(LATEST) ? new Never() : new At(time.isBefore(EARLIEST) ? EARLIEST : time);
+    }
+
+    /** Whether {@link #roundedUp} can change this deadline. */
+    public static boolean mayBeTruncated(Deadline deadline) {
+        return deadline.schedule() == Deadline.UNKNOWN
+                || (deadline.isPlanned() && deadline.schedule() == fingerprint(TYPE, deadline.at()));
+    }
+
+    /** Corrects a deadline that a released version has stored for this time. Returns any other deadline as it is. */
+    public Deadline roundedUp(Deadline stored) {
+        return truncated < time && stored.at() == truncated && mayBeTruncated(stored)
+                ? Deadline.planned(time, fingerprint)
+                : stored;
     }
 
     @Override
     public String describe() {
-        LocalDateTime utc = LocalDateTime.ofInstant(Instant.ofEpochMilli(time), ZoneOffset.UTC);
+        LocalDateTime utc = LocalDateTime.ofInstant(Instant.ofEpochMilli(truncated), ZoneOffset.UTC);
         return "Once, at %s %s UTC"
                 .formatted(utc.toLocalDate(), utc.toLocalTime().withNano(0));
     }
@@ -46,7 +65,7 @@ public final class At extends Timing {
 
     @Override
     long deployed(long dueAt, long last, long now, double place) {
-        return time > last ? Math.max(time, now) : Roster.NEVER;
+        return truncated > last ? Math.max(time, now) : Roster.NEVER;
     }
 
     /**
@@ -54,16 +73,17 @@ public final class At extends Timing {
      * at nine": each restart would then postpone the turn, or repeat it.
      */
     @Override
-    public Deadline afterDeploy(Deadline before, long last, long now, double place) {
+    public Deadline afterDeploy(Deadline stored, long last, long now, double place) {
+        Deadline before = roundedUp(stored);
         boolean isUnknown = before.schedule() == Deadline.UNKNOWN;
         if (!isUnknown && !(hasTypeOf(before) && before.isPlanned())) {
             return super.afterDeploy(before, last, now, place);
         }
         // A deadline that keeps its old fingerprint gets the new time by the next update
         if (before.at() == Roster.NEVER) {
-            return time > last ? before : Deadline.planned(Roster.NEVER, fingerprint);
+            return truncated > last ? before : Deadline.planned(Roster.NEVER, fingerprint);
         }
-        boolean staysAsItIs = time > before.at() || (time <= last && !isUnknown);
+        boolean staysAsItIs = time > before.at() || (truncated <= last && !isUnknown);
         return staysAsItIs ? before : super.afterDeploy(before, last, now, place);
     }
 }

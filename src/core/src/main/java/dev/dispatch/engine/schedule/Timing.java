@@ -4,6 +4,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * Gives a worker its next deadline by one schedule: when it is enlisted, and after a turn, an update and a deploy. Immutable.
@@ -21,7 +22,16 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     final long fingerprint;
 
     Timing(int type, long value) {
-        this.fingerprint = value << TYPE_BITS | type;
+        this.fingerprint = fingerprint(type, value);
+    }
+
+    static long fingerprint(int type, long value) {
+        return value << TYPE_BITS | type;
+    }
+
+    /** Rounds a time up to epoch milliseconds, so that no turn is due before it. */
+    public static long ceilMillis(Instant time) {
+        return time.plusNanos(999_999).toEpochMilli();
     }
 
     /** The schedule in words, such as "Every 5 minutes". */
@@ -66,10 +76,11 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     }
 
     /** After a turn that has chosen the delay until the next one. */
-    public final Deadline afterDelay(Duration delay, long now) {
-        boolean isEndless = delay.compareTo(FOREVER) >= 0;
-        return Deadline.chosen(
-                isEndless ? Roster.NEVER : now + (delay.isNegative() ? 0 : delay.toMillis()), fingerprint);
+    public final Deadline afterDelay(Duration delay, Instant now) {
+        if (delay.isNegative() || delay.isZero()) {
+            return Deadline.chosen(now.toEpochMilli(), fingerprint);
+        }
+        return Deadline.chosen(delay.compareTo(FOREVER) < 0 ? ceilMillis(now.plus(delay)) : Roster.NEVER, fingerprint);
     }
 
     /** Keeps the deadline if the schedule is the same. Also keeps a turn that is due because a caller or a turn has asked for it. */

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -64,7 +64,7 @@ final class WorkerRow {
             state.equals(exact) ? null : exact,
             worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? 1 : 0,
             failure == null ? 0 : failure.cause(),
-            History.write(entry.history()),
+            new AttemptsColumn(entry.runs(), entry.history()).write(),
             stamp(worker.enlistedAt(), entry.version(), failure == null ? 0 : failure.at())
         };
     }
@@ -87,6 +87,7 @@ final class WorkerRow {
                         row.getLong("failed_at"),
                         message,
                         isStamped ? row.getLong("cause") : 0);
+        AttemptsColumn attempts = AttemptsColumn.read(isStamped ? row.getString("attempts") : null);
         long endedAt = row.getLong("ended_at");
         return new WorkerSnapshot(
                 row.getString("name"),
@@ -95,7 +96,8 @@ final class WorkerRow {
                         row.getLong("version"),
                         time(row, "last_turn_at", WorkerEntry.NO_TURN),
                         row.getInt("took_millis"),
-                        0,
+                        Holds.NONE,
+                        attempts.runs(),
                         row.getInt("paused") != 0,
                         0,
                         failure,
@@ -104,7 +106,7 @@ final class WorkerRow {
                         time(row, "planned_at", Roster.NEVER),
                         row.getInt("edit"),
                         row.getLong("term"),
-                        isStamped ? History.read(row.getString("attempts")) : null),
+                        attempts.history()),
                 row.getLong("enlisted_at"),
                 row.getInt("turn"),
                 time(row, "next_turn_at", Roster.NEVER),

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.schedule.Timing;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -12,7 +13,7 @@ public final class ManualClock {
     private volatile long now;
 
     public ManualClock(Instant start) {
-        this.now = start.toEpochMilli();
+        this.now = Timing.ceilMillis(start); // as deadlines are, which a test may count from the start
     }
 
     void add(ManualRoster<?> roster) {

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.observation.Causes;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -57,10 +58,20 @@ public final class ManualRoster<S> implements RosterAccess {
 
     void takeDueTurns() {
         List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
-                .map(worker -> new RunningTurn<>(kind, 0, worker, clock::now))
+                .map(worker -> new RunningTurn<>(kind, 0, worker, Set.of(), clock::now))
                 .toList();
         turns.forEach(RunningTurn::run);
         exchange(0, turns.stream().map(RunningTurn::result).toList());
+        turns.forEach(ManualRoster::rethrowFailedAssertion);
+    }
+
+    private static void rethrowFailedAssertion(RunningTurn<?> turn) {
+        Causes causes = turn.failedWith();
+        for (Throwable cause : causes == null ? List.<Throwable>of() : causes.chain()) {
+            if (cause instanceof AssertionError failed) {
+                throw failed;
+            }
+        }
     }
 
     Runnable savepoint() {

@@ -46,8 +46,9 @@ public final class RetryBackoff {
      */
     static <S> long retryAt(
             WorkerKind<S> kind, WorkerSnapshot worker, @Nullable Decoded<S> state, Deadline deadline, long now) {
-        long retry = now
-                + jittered(pauseMillis(kind.settings(), WorkerEntry.of(worker).failedAttempts() + 1), worker);
+        WorkerEntry entry = WorkerEntry.of(worker);
+        int counted = entry.failedAttempts() + 1 - entry.runs().retries();
+        long retry = now + jittered(pauseMillis(kind.settings(), Math.max(1, counted)), worker);
         try {
             return state == null
                     ? retry

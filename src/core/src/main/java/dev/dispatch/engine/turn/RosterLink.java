@@ -11,7 +11,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ final class RosterLink {
 
     /** Attempts without a result, by their token. */
     private final Map<Long, RunningTurn<?>> running = new LinkedHashMap<>();
+
+    /** The tokens of attempts that must not begin. The partition thread adds a token, perhaps before the answer with that attempt arrives. */
+    final Set<Long> withdrawn = ConcurrentHashMap.newKeySet();
 
     /** Results that the roster does not have yet. */
     private final List<Result> results = new ArrayList<>();
@@ -140,6 +145,13 @@ final class RosterLink {
     void setOwn(boolean own) {
         isUnsettled |= isOwn != own;
         isOwn = own;
+        if (!own) {
+            cancelWaiting(); // a roster at another instance cannot withdraw them
+        }
+    }
+
+    boolean isOwn() {
+        return isOwn;
     }
 
     boolean canBeForgotten() {
@@ -203,10 +215,41 @@ final class RosterLink {
         isUnsettled |= running.values().removeIf(RunningTurn::cancel);
     }
 
-    Exchange begin(Placement here, UUID process, String host, Exchange.Request request, long firstToken, long term) {
+    /** Gives up the withdrawn attempts that have not begun. */
+    void cancelWithdrawn() {
+        for (long token : List.copyOf(withdrawn)) {
+            if (exchange == null || token < exchange.firstToken()) {
+                cancel(token);
+                withdrawn.remove(token);
+            }
+        }
+    }
+
+    private void cancel(long token) {
+        RunningTurn<?> turn = running.get(token);
+        if (turn != null && turn.cancel()) {
+            running.remove(token);
+            isUnsettled = true;
+        }
+    }
+
+    /** Interrupts the running attempts, and asks for an exchange if there are any. */
+    void interrupt(String reason) {
+        isUnsettled |= !running.isEmpty();
+        running().forEach(turn -> turn.interrupt(reason));
+    }
+
+    Exchange begin(
+            Placement here,
+            UUID process,
+            String host,
+            Exchange.Request request,
+            long firstToken,
+            long term,
+            boolean isStopping) {
         long[] tokens = running.keySet().stream().mapToLong(Long::longValue).toArray();
         exchange = new Exchange(
-                here, process, host, isOwn ? request : null, firstToken, Results.of(results), tokens, term);
+                here, process, host, isOwn ? request : null, firstToken, Results.of(results), tokens, term, isStopping);
         results.clear();
         deliverAt = Roster.NEVER;
         isUnsettled = false;
@@ -250,11 +293,13 @@ final class RosterLink {
         hasSuspect = answer.hasSuspect();
         isUnsettled |= turns.size() < answer.due().size();
         for (long token : answer.revoked()) {
+            cancel(token);
             RunningTurn<?> turn = running.get(token);
             if (turn != null) {
                 turn.interrupt("Interrupted, as the worker was terminated, or goes on at another instance");
             }
         }
         turns.forEach(turn -> running.put(turn.token(), turn));
+        cancelWithdrawn();
     }
 }

@@ -8,6 +8,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.schedule.At;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.worker.Turn;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,10 @@ final class RunningTurn<S> implements Turn {
     private final WorkerSnapshot worker;
     private final WorkerEntry entry;
     private final WorkerEntry.Attempt attempt;
+    private final Set<Long> withdrawn;
     private final InstantSource clock;
+    private Deadline deadline;
+    private @Nullable Causes failedWith;
     private @Nullable Duration delay;
     private boolean finishes;
     private @Nullable Thread thread;
@@ -54,13 +59,16 @@ final class RunningTurn<S> implements Turn {
 
     private volatile boolean isAbandoned;
 
-    RunningTurn(WorkerKind<S> kind, int roster, WorkerSnapshot worker, InstantSource clock) {
+    /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. */
+    RunningTurn(WorkerKind<S> kind, int roster, WorkerSnapshot worker, Set<Long> withdrawn, InstantSource clock) {
         this.roster = roster;
         this.kind = kind;
         this.worker = worker;
         this.entry = WorkerEntry.of(worker);
         this.attempt = Objects.requireNonNull(entry.attempt());
+        this.withdrawn = withdrawn;
         this.clock = clock;
+        this.deadline = entry.deadline(attempt.dueAt());
     }
 
     /** Whether this thread is taking a turn. */
@@ -111,6 +119,12 @@ final class RunningTurn<S> implements Turn {
         return Objects.requireNonNull(result);
     }
 
+    /** Why the attempt has failed; null if it has not. */
+    @Nullable
+    Causes failedWith() {
+        return failedWith;
+    }
+
     /** The key of the worker's roster. */
     int roster() {
         return roster;
@@ -141,6 +155,7 @@ final class RunningTurn<S> implements Turn {
         Decoded<S> before = null;
         try {
             before = kind.codec().read(entry.state());
+            roundUpDeadline(before.state());
             S after = kind.worker().get().turn(before.state(), this);
             if (finishes) {
                 end(Outcome.FINISHED, after == null ? null : lastState(after, before), dueAt(Roster.NEVER), null);
@@ -148,14 +163,15 @@ final class RunningTurn<S> implements Turn {
                 throw new IllegalStateException("The turn returned null instead of the new state");
             } else {
                 byte[] state = kind.write(after, before);
-                long now = clock.millis();
+                Instant now = clock.instant();
                 Timing timing = kind.timing(after);
-                Deadline next = delay != null ? timing.afterDelay(delay, now) : timing.afterTurn(deadline(), now);
+                Deadline next =
+                        delay != null ? timing.afterDelay(delay, now) : timing.afterTurn(deadline, now.toEpochMilli());
                 end(Outcome.COMPLETED, state, next, null);
             }
             return null;
         } catch (Throwable failure) {
-            long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline(), clock.millis());
+            long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline, clock.millis());
             Causes causes = Causes.of(failure);
             end(causes.isOutOfMemory() ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), causes);
             return causes;
@@ -172,8 +188,15 @@ final class RunningTurn<S> implements Turn {
         }
     }
 
-    private Deadline deadline() {
-        return entry.deadline(attempt.dueAt());
+    /** The {@link ScheduleReview} does the same, but only for workers that are not due yet. */
+    private void roundUpDeadline(S state) {
+        try {
+            if (At.mayBeTruncated(deadline) && kind.timing(state) instanceof At at) {
+                deadline = at.roundedUp(deadline);
+            }
+        } catch (RuntimeException e) {
+            log.debug("The schedule of {} ({}) failed; its turn may repair the state", name(), kind.name(), e);
+        }
     }
 
     private Deadline dueAt(long time) {
@@ -181,7 +204,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     private synchronized boolean begin() {
-        if (cancelled) {
+        if (cancelled || (!withdrawn.isEmpty() && withdrawn.contains(token()))) {
             return false;
         }
         CURRENT.set(this);
@@ -240,6 +263,7 @@ final class RunningTurn<S> implements Turn {
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
         String failure = causes == null ? "" : Objects.requireNonNullElseGet(interruption, causes::message);
         long cause = causes == null ? 0 : FailureGroup.cause(causes.fingerprint(), failure, name());
+        failedWith = causes;
         result = new Result(worker.name(), attempt.token(), state, next, failure, outcome, millis, traceId, cause);
     }
 
@@ -251,6 +275,16 @@ final class RunningTurn<S> implements Turn {
                 thread.interrupt();
             }
         }
+    }
+
+    /** Returns what undoes all later calls of {@link #next} and {@link #finish}. */
+    Runnable savepoint() {
+        Duration savedDelay = delay;
+        boolean savedFinishes = finishes;
+        return () -> {
+            delay = savedDelay;
+            finishes = savedFinishes;
+        };
     }
 
     @Override
@@ -270,7 +304,7 @@ final class RunningTurn<S> implements Turn {
 
     @Override
     public Instant dueAt() {
-        return Instant.ofEpochMilli(entry.turnDueAt(attempt.dueAt()));
+        return Instant.ofEpochMilli(deadline.at());
     }
 
     @Override

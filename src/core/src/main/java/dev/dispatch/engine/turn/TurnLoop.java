@@ -68,6 +68,7 @@ final class TurnLoop<S> {
     private boolean wasSuspended;
     private boolean takesTurns;
     private boolean isEnding;
+    private boolean isStopping;
 
     private long nextToken;
     private long activeAt;
@@ -180,8 +181,17 @@ final class TurnLoop<S> {
         return isIdle;
     }
 
+    /** Also tells the rosters that this instance stops, because a turn may ignore its interrupt. */
     void interruptTurns() {
-        tell(() -> running().forEach(turn -> turn.interrupt("Interrupted, as its instance stopped")));
+        tell(() -> {
+            isStopping = true;
+            interrupt("Interrupted, as its instance stopped");
+        });
+    }
+
+    private void interrupt(String reason) {
+        cancelWaiting();
+        rosters.values().forEach(roster -> roster.interrupt(reason));
     }
 
     void stop() {
@@ -249,6 +259,9 @@ final class TurnLoop<S> {
         noticeSuspension();
         noticeMandate();
         if (!mandate.isGranted() || !client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
+            if (hasClusterChanged) {
+                noticeMoves();
+            }
             check(now);
             haveTurnsEnded |=
                     isEnding && mandate.isDenied() && running().findAny().isEmpty();
@@ -316,7 +329,7 @@ final class TurnLoop<S> {
     private void noticeSuspension() {
         boolean suspends = cluster.isSuspended();
         if (suspends && !wasSuspended) {
-            running().forEach(turn -> turn.interrupt("Interrupted, as its instance was frozen"));
+            interrupt("Interrupted, as its instance was frozen");
         }
         if (suspends != wasSuspended) {
             rosters.values().forEach(RosterLink::repeat);
@@ -328,8 +341,7 @@ final class TurnLoop<S> {
     private void noticeMandate() {
         Mandate present = instances.mandate();
         if (present.isDenied() && !mandate.isDenied()) {
-            cancelWaiting();
-            running().forEach(turn -> turn.interrupt("Interrupted, as its instance was cut off from the others"));
+            interrupt("Interrupted, as its instance was cut off from the others");
         }
         if (present.term() != mandate.term()) {
             rosters.values().forEach(RosterLink::repeat);
@@ -418,11 +430,17 @@ final class TurnLoop<S> {
                 : null;
     }
 
-    /** Finds rosters that have moved here or away, or were replaced. */
-    private void sweep(long now) {
+    /** Returns the keys of the rosters that live here. */
+    private Set<Integer> noticeMoves() {
         Set<Integer> own = client.rosters().own();
         own.forEach(key -> rosters.computeIfAbsent(key, RosterLink::new));
         rosters.values().forEach(roster -> roster.setOwn(own.contains(roster.key)));
+        return own;
+    }
+
+    /** Finds rosters that have moved here or away, or were replaced. */
+    private void sweep(long now) {
+        Set<Integer> own = noticeMoves();
         long token = nextToken;
         sweeps.sweep(
                 own, now, reports -> rosters.values().forEach(roster -> roster.swept(reports.get(roster.key), token)));
@@ -443,7 +461,8 @@ final class TurnLoop<S> {
                         takesSuspect,
                         kind.settings().awaitStore()),
                 nextToken,
-                mandate.term());
+                mandate.term(),
+                isStopping);
         nextToken += limit + 1;
         client.rosters()
                 .exchange(roster.key, exchange, watcher(roster, exchange))
@@ -457,6 +476,12 @@ final class TurnLoop<S> {
             public void dueAt(long time) {
 
                 tell(() -> roster.announce(token, Math.max(time, pace.soonest(clock.millis()))));
+            }
+
+            @Override
+            public void withdrawn(long attempt) {
+                roster.withdrawn.add(attempt); // not by a message: the caller of pause may return before the next step
+                tell(roster::cancelWithdrawn);
             }
 
             @Override
@@ -483,8 +508,9 @@ final class TurnLoop<S> {
 
     private void accept(RosterLink roster, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>();
-        if (!isEnding) {
-            answer.due().forEach(worker -> turns.add(new RunningTurn<>(kind, roster.key, worker, clock)));
+        if (!isEnding && roster.isOwn()) {
+            answer.due()
+                    .forEach(worker -> turns.add(new RunningTurn<>(kind, roster.key, worker, roster.withdrawn, clock)));
         }
         roster.accept(answer, turns, clock.millis());
         if (rate == null) {

@@ -26,7 +26,11 @@ class DeadlineIndexTests {
             } else {
                 int slot = random.nextInt(workers.size());
                 workers.nextTurnAt[slot] = at;
-                workers.set(slot, choice == 7 ? entry.steered(true, 1) : entry.held(choice == 8 ? at + 5 : 0));
+                workers.set(
+                        slot,
+                        choice == 7
+                                ? entry.withPaused(true, 1)
+                                : entry.held(Holds.NONE.forUpdate(choice == 8 ? at + 5 : 0)));
             }
             assertFirst(-1);
             if (workers.deadlines.earliest() != Roster.NEVER) {
@@ -57,8 +61,22 @@ class DeadlineIndexTests {
 
     @Test
     void sleepingWorkerKeepsEachNumber() {
-        WorkerEntry entry =
-                new WorkerEntry(new byte[] {1}, 2, -3, Integer.MAX_VALUE, 0, false, 0, null, null, -4, 5, -6, 7, null);
+        WorkerEntry entry = new WorkerEntry(
+                new byte[] {1},
+                2,
+                -3,
+                Integer.MAX_VALUE,
+                Holds.NONE,
+                ManualRuns.NONE,
+                false,
+                0,
+                null,
+                null,
+                -4,
+                5,
+                -6,
+                7,
+                null);
 
         workers.add(new WorkerSnapshot("Ada", entry, 0, 0, 8, 0, null), 0);
 

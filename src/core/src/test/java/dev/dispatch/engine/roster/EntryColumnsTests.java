@@ -73,6 +73,21 @@ class EntryColumnsTests {
     }
 
     private static WorkerEntry entry(long term, int tookMillis, @Nullable History history) {
-        return new WorkerEntry(new byte[0], NOW, NOW, tookMillis, 0, false, 0, null, null, 1, NOW, -1, term, history);
+        return new WorkerEntry(
+                new byte[0],
+                NOW,
+                NOW,
+                tookMillis,
+                Holds.NONE,
+                ManualRuns.NONE,
+                false,
+                0,
+                null,
+                null,
+                1,
+                NOW,
+                -1,
+                term,
+                history);
     }
 }

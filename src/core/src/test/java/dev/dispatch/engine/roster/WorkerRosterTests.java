@@ -45,6 +45,11 @@ class WorkerRosterTests {
         }
 
         @Override
+        public void withdrawn(long token) {
+            heard.add("withdrawn");
+        }
+
+        @Override
         public void replaced() {
             heard.add("replaced");
         }
@@ -635,5 +640,65 @@ class WorkerRosterTests {
         takeTurn("Ada", 1_000);
         assertThat(task("Ada").isFailing()).isFalse();
         assertThat(task("Ada").failure()).isEqualTo(new WorkerEntry.Failure(0, 1_000, 1_000, 1_000, "Out of order", 0));
+    }
+
+    private void steer(Steering steering) {
+        roster.steer(UUID.randomUUID(), WorkerSelection.matching(""), steering, now);
+    }
+
+    private void crashTwice() {
+        for (UUID process : List.of(new UUID(1, 1), new UUID(1, 2), GOTHAM)) {
+            processes = Set.of(process);
+            exchange(process, 10, List.of());
+        }
+    }
+
+    @Test
+    void runDuringAnAttemptThatIsLostAddsATurnAndKeepsTheDeadline() {
+        enlist("Ada");
+        begin(METROPOLIS);
+        steer(Steering.RUN);
+        assertThat(roster.find("Ada")).returns(now, WorkerSnapshot::nextTurnAt);
+        processes = Set.of(GOTHAM);
+
+        exchange(GOTHAM, 0, List.of(success("Ada", begin(GOTHAM), "done", Roster.NEVER)));
+
+        begin(GOTHAM);
+    }
+
+    @Test
+    void callsKeepTheCountOfCrashesAndTheWaitAfterThem() {
+        enlist("Ada");
+        crashTwice();
+
+        steer(Steering.RUN);
+        steer(Steering.RESUME);
+        update("Ada", "updated");
+
+        assertThat(task("Ada").losses()).isEqualTo(2);
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "resume", "update", "crash"})
+    void turnNeverOvertakesAWaitingRowOfTheOutbox(String event) {
+        roster = WorkerRoster.stored(0);
+        enlist("Ada");
+        if (event.equals("crash")) {
+            crashTwice();
+        }
+        Receipt put = new Receipt("Ada", 1, 0);
+        roster.apply(put, 0, () -> false, false, now);
+
+        switch (event) {
+            case "run" -> steer(Steering.RUN);
+            case "resume" -> steer(Steering.RESUME);
+            case "update" -> update("Ada", "updated");
+            default -> now += 10_000;
+        }
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        roster.apply(put, 0, () -> true, false, now);
+        begin(GOTHAM);
     }
 }

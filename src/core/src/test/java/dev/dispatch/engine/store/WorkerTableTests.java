@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.roster.Holds;
+import dev.dispatch.engine.roster.ManualRuns;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -98,7 +100,8 @@ class WorkerTableTests {
                 version,
                 WorkerEntry.NO_TURN,
                 35,
-                0,
+                Holds.NONE,
+                ManualRuns.NONE,
                 failure != null,
                 0,
                 failure,
@@ -287,7 +290,8 @@ class WorkerTableTests {
                 7,
                 WorkerEntry.NO_TURN,
                 35,
-                0,
+                Holds.NONE,
+                ManualRuns.NONE,
                 false,
                 0,
                 null,
@@ -465,7 +469,21 @@ class WorkerTableTests {
         WorkerEntry.Failure failure =
                 new WorkerEntry.Failure(0, NOW - 9, NOW - 8, NOW - 7, "No answer", Long.MIN_VALUE + 1);
         WorkerEntry entry = new WorkerEntry(
-                new byte[] {'7'}, NOW, NOW, 3, 0, false, 0, failure, null, 0, Roster.NEVER, 0, 0, history);
+                new byte[] {'7'},
+                NOW,
+                NOW,
+                3,
+                Holds.NONE,
+                new ManualRuns(true, false, 2),
+                false,
+                0,
+                failure,
+                null,
+                0,
+                Roster.NEVER,
+                0,
+                0,
+                history);
         return new WorkerSnapshot(name, entry, NOW, 3, Roster.NEVER, endedAt, how);
     }
 

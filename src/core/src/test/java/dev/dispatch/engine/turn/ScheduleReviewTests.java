@@ -7,6 +7,8 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.roster.Holds;
+import dev.dispatch.engine.roster.ManualRuns;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -235,23 +239,28 @@ class ScheduleReviewTests {
 
     /** As 35a3e0a has stored it. */
     private void restore(String name, String state, long lastDueAt, Instant next) {
+        restore(name, state, lastDueAt, new Deadline(next.toEpochMilli(), Deadline.UNKNOWN, Roster.NEVER));
+    }
+
+    private void restore(String name, String state, long lastDueAt, Deadline next) {
         WorkerEntry task = new WorkerEntry(
                 state.getBytes(UTF_8),
                 1,
                 lastDueAt,
                 0,
-                0,
+                Holds.NONE,
+                ManualRuns.NONE,
                 false,
                 0,
                 null,
                 null,
-                Deadline.UNKNOWN,
-                Roster.NEVER,
+                next.schedule(),
+                next.plannedAt(),
                 0,
                 0,
                 null);
         ((Roster) field(field(workers, "rosters"), "roster"))
-                .restore(new WorkerSnapshot(name, task, 1, 0, next.toEpochMilli(), 0, null));
+                .restore(new WorkerSnapshot(name, task, 1, 0, next.at(), 0, null));
     }
 
     @Test
@@ -288,5 +297,38 @@ class ScheduleReviewTests {
         deploy(EVERY_TWO_SECONDS);
         assertThat(nextTurn()).isEqualTo(START.plusSeconds(2));
         assertThat(log).contains("First failure: Aaron (test): Cannot read the state as Integer");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-60, 60})
+    void timeThatAReleasedVersionHasTruncatedHasOneTurnThatIsNotEarly(int seconds) {
+        Instant truncated = START.plusSeconds(seconds);
+        long millis = truncated.toEpochMilli();
+        restore("Ada", "0", WorkerEntry.NO_TURN, Deadline.planned(millis, millis << 3 | 3));
+        restore("Older", "0", WorkerEntry.NO_TURN, truncated);
+
+        deploy(Schedule.at(truncated.plusNanos(200_000)));
+        workers.pass(ofSeconds(60));
+        assertThat(turns).allMatch(dueAt -> !dueAt.isAfter(workers.now()));
+        workers.pass(ofDays(1));
+        restart();
+        workers.put("Ada", 7);
+        workers.pass(ofDays(1));
+
+        assertThat(turns).hasSize(2).containsOnly(truncated.plusMillis(1));
+    }
+
+    @Test
+    void turnThatAReleasedVersionHasTakenAtATruncatedTimeIsNotRepeated() {
+        long millis = START.toEpochMilli();
+        restore("Ada", "0", millis, Deadline.planned(Roster.NEVER, millis << 3 | 3));
+        restore("Older", "0", millis, Deadline.planned(Roster.NEVER, Deadline.UNKNOWN));
+
+        deploy(Schedule.at(START.plusNanos(200_000)));
+        workers.put("Ada", 7);
+        workers.put("Older", 7);
+        workers.pass(ofDays(1));
+
+        assertThat(turns).isEmpty();
     }
 }

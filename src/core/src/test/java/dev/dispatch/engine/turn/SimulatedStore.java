@@ -10,6 +10,7 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MarkSaved;
 import dev.dispatch.engine.registry.protocol.RosterQuery.FindUnsaved;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -221,7 +222,8 @@ final class SimulatedStore implements AutoCloseable {
                 task.version(),
                 task.lastDueAt(),
                 task.tookMillis(),
-                0,
+                Holds.NONE,
+                task.runs(),
                 task.paused(),
                 0,
                 task.failure(),

@@ -28,12 +28,14 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Worker;
@@ -52,6 +54,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -59,6 +62,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.ArgumentCaptor;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -368,5 +373,74 @@ class TurnLoopTests {
     void suspendedCenterTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
         assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stays", "is replaced", "moves away"})
+    void waitingTurnsOfPausedAndTerminatedWorkersNeverBegin(String fateOfRoster) {
+        WorkerRoster first = rosterOf(2);
+        List<Runnable> slowThreads = new ArrayList<>();
+        threads = slowThreads::add;
+        List<String> begun = new ArrayList<>();
+        worker = (state, turn) -> {
+            begun.add(turn.name());
+            return state;
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        run(loop, 500);
+        assertThat(entries(first)).allMatch(entry -> entry.attempt() != null);
+        boolean stays = fateOfRoster.equals("stays");
+        WorkerRoster roster = stays ? first : WorkerRoster.of(first.snapshot(), first.extras());
+        Rosters rosters = client.rosters();
+        doAnswer(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))))
+                .when(rosters)
+                .exchange(eq(7), any(), any());
+
+        roster.steer(UUID.randomUUID(), WorkerSelection.matching("Site 0"), WorkerRoster.Steering.PAUSE, 1);
+        roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
+        if (!stays) {
+            when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));
+            loop.noticeChange();
+            run(loop, 1_000);
+        }
+        slowThreads.forEach(Runnable::run);
+        run(loop, 500);
+
+        assertThat(begun).isEmpty();
+        assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
+        assertThat(roster.extras().orphans()).isEmpty();
+    }
+
+    @Test
+    void turnThatOutlastsAGracefulStopIsRepeatedAfterItAndCountsAsNoCrash() {
+        WorkerRoster first = rosterOf(1);
+        Semaphore answer = new Semaphore(0);
+        worker = (state, turn) -> {
+            answer.acquireUninterruptibly();
+            return state;
+        };
+        threads = new SimpleAsyncTaskExecutor();
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        run(loop, 500);
+        await().until(answer::hasQueuedThreads);
+
+        loop.endTurns();
+        loop.interruptTurns();
+        run(loop, 500);
+        answer.release();
+
+        WorkerRoster roster = WorkerRoster.of(first.snapshot(), first.extras());
+        UUID next = new UUID(0, 2);
+        assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
+        assertThat(takeOver(roster, next, Set.of(next), 2)).hasSize(1);
+        assertThat(entries(roster)).singleElement().returns(0, WorkerEntry::losses);
+    }
+
+    private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
+        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false);
+        Placement here = new Placement(process, "", now);
+        return roster.exchange(
+                        new Exchange(here, process, "web-2", request, token, Results.of(List.of()), new long[0], 0))
+                .due();
     }
 }

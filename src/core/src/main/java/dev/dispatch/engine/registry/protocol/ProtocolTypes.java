@@ -7,6 +7,8 @@ import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Holds;
+import dev.dispatch.engine.roster.ManualRuns;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Results;
@@ -51,6 +53,8 @@ public final class ProtocolTypes {
                 recordType("dispatch.receipt", Receipt.class),
                 new CompactType<>("dispatch.wake-store", new WakeStore(), in -> new WakeStore(), (out, wake) -> {}),
                 recordType("dispatch.entry", WorkerEntry.class),
+                recordType("dispatch.holds", Holds.class),
+                recordType("dispatch.manual-runs", ManualRuns.class),
                 recordType("dispatch.failure", WorkerEntry.Failure.class),
                 recordType("dispatch.attempt", WorkerEntry.Attempt.class),
                 new CompactType<>(
