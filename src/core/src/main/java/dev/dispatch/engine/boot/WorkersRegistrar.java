@@ -5,6 +5,7 @@ import dev.dispatch.engine.observation.Traces;
 import dev.dispatch.engine.settings.UnknownSettings;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
+import dev.dispatch.engine.turn.TurnSavepoints;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.worker.Worker;
@@ -39,6 +40,7 @@ record WorkersRegistrar(Class<?> type, Function<WorkerKind<?>, Workers<?>> facto
         implements BeanDefinitionRegistryPostProcessor {
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+        TurnSavepoints.register(registry);
         ConfigurableListableBeanFactory beans = (ConfigurableListableBeanFactory) registry;
         // A bean behind a scoped proxy has a second definition, and only that one has its type
         Map<String, String> definitions = new LinkedHashMap<>();
