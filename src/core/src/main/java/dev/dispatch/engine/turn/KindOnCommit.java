@@ -25,7 +25,6 @@ final class KindOnCommit<S> implements OnCommit<S> {
     private final InstantSource clock;
 
     private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
-    private final AtomicBoolean hasWarnedOfPlainCall = new AtomicBoolean();
 
     private volatile @Nullable OutboxWriter outbox;
 
@@ -38,18 +37,6 @@ final class KindOnCommit<S> implements OnCommit<S> {
 
     void use(OutboxWriter writer) {
         outbox = writer;
-    }
-
-    /** Warns once of a change that ignores the transaction around it. */
-    void noticePlainCall(String method) {
-        if (!hasWarnedOfPlainCall.get() && Transactions.isWriting() && !hasWarnedOfPlainCall.getAndSet(true)) {
-            log.warn(
-                    "{} of {} takes effect before the transaction {} commits, and stays after a rollback; call onCommit().{} instead",
-                    method,
-                    kind,
-                    Transactions.name(),
-                    method);
-        }
     }
 
     @Override

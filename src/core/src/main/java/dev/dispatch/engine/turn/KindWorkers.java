@@ -68,6 +68,7 @@ public class KindWorkers<S> implements Workers<S> {
     private final RosterAccess rosters;
     private final InstantSource clock;
     private final CallQueues updates = new CallQueues();
+    private final RollbackWarnings rollbacks;
     final KindOnCommit<S> onCommit;
 
     @SuppressWarnings("this-escape") // only kept
@@ -75,6 +76,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.kind = kind;
         this.rosters = rosters;
         this.clock = clock;
+        this.rollbacks = new RollbackWarnings(kind.name());
         this.onCommit = new KindOnCommit<>(kind.name(), this, rosters, clock);
     }
 
@@ -88,10 +90,14 @@ public class KindWorkers<S> implements Workers<S> {
         return enlist(Collections.singletonMap(name, state)) > 0;
     }
 
-    /** Checks all workers before it enlists any. Of a large batch, it keeps only one chunk encoded, and encodes the others twice. */
     @Override
     public long enlist(Map<String, S> states) {
-        onCommit.noticePlainCall("enlist");
+        rollbacks.check("enlist");
+        return enlistAll(states);
+    }
+
+    /** Checks all workers before it enlists any. Of a large batch, it keeps only one chunk encoded, and encodes the others twice. */
+    private long enlistAll(Map<String, S> states) {
         long now = clock.millis();
         String trace = kind.trace();
         List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
@@ -236,6 +242,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public S update(String name, UnaryOperator<S> change) {
+        rollbacks.check("update");
         AtomicReference<S> after = new AtomicReference<>();
         betweenTurns(name, worker -> {
             if (worker == null) {
@@ -255,10 +262,10 @@ public class KindWorkers<S> implements Workers<S> {
     public void put(String name, S state) {
         Objects.requireNonNull(state, () -> "The state of " + name + " is null");
         byte[] json = naming(name, () -> kind.write(state));
-        onCommit.noticePlainCall("put");
+        rollbacks.check("put");
         betweenTurns(name, worker -> {
             if (worker == null) {
-                return enlist(name, state) ? WorkerRoster.Update.MADE : WorkerRoster.Update.OUTDATED;
+                return enlistAll(Map.of(name, state)) > 0 ? WorkerRoster.Update.MADE : WorkerRoster.Update.OUTDATED;
             }
             return replace(worker, replacedDeadline(worker), state, json);
         });
@@ -371,7 +378,7 @@ public class KindWorkers<S> implements Workers<S> {
     /** A conflict needs no backoff: another change has succeeded. */
     private WorkerRoster.Update attempt(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
         WorkerSnapshot worker = snapshot(name);
-        if (worker != null && WorkerEntry.of(worker).heldUntil() > clock.millis()) {
+        if (worker != null && WorkerEntry.of(worker).holds().update() > clock.millis()) {
             // Yield to a remote caller that has lost a conflict. It would always lose against local ones
             LockSupport.parkNanos(YIELD_NANOS);
             worker = snapshot(name);
@@ -385,16 +392,19 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public boolean run(String name) {
+        rollbacks.check("run");
         return steer(name, WorkerRoster.Steering.RUN);
     }
 
     @Override
     public boolean pause(String name) {
+        rollbacks.check("pause");
         return steer(name, WorkerRoster.Steering.PAUSE);
     }
 
     @Override
     public boolean resume(String name) {
+        rollbacks.check("resume");
         return steer(name, WorkerRoster.Steering.RESUME);
     }
 
@@ -407,7 +417,7 @@ public class KindWorkers<S> implements Workers<S> {
 
     @Override
     public boolean terminate(String name) {
-        onCommit.noticePlainCall("terminate");
+        rollbacks.check("terminate");
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 

@@ -404,10 +404,11 @@ class OnCommitTests {
     @Test
     void plainCallInAWritingTransactionWarnsOnce(CapturedOutput log) {
         commit(() -> notes.put("Plain", new Note("first")));
+        commit(() -> notes.put("Plain", new Note("second")));
         commit(() -> notes.terminate("Plain"));
 
         assertThat(log.toString())
-                .containsOnlyOnce("stays after a rollback")
-                .contains("put of notes", "call onCommit().put instead");
+                .containsOnlyOnce("put of notes takes effect")
+                .contains("stays after a rollback", "call onCommit().put instead");
     }
 }
