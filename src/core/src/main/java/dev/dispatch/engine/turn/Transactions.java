@@ -118,6 +118,15 @@ final class Transactions {
             isInTime = true;
         }
 
+        /**
+         * JPA flushes during the commit, so a completion from an entity's callback has missed {@link #beforeCompletion}. One that is registered
+         * after the commit misses this call, too.
+         */
+        @Override
+        public void afterCommit() {
+            beforeCompletion();
+        }
+
         @Override
         public void afterCompletion(int status) {
             suspend();

@@ -11,6 +11,9 @@ import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.PostPersist;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -46,6 +49,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -75,6 +79,20 @@ class OnCommitTests {
     }
 
     record Note(String text) {}
+
+    /** Has an assigned id, so Hibernate inserts it only during the commit. */
+    @Entity(name = "visits")
+    static class Visit {
+        @Id
+        long id = System.nanoTime();
+
+        transient Runnable onPersisted = () -> {};
+
+        @PostPersist
+        void persisted() {
+            onPersisted.run();
+        }
+    }
 
     @EnableAutoConfiguration
     static class Application {
@@ -143,7 +161,8 @@ class OnCommitTests {
         LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
         factory.setDataSource(pool);
         factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-        factory.setManagedTypes(PersistenceManagedTypes.of());
+        factory.setManagedTypes(PersistenceManagedTypes.of(Visit.class.getName()));
+        store.execute("CREATE TABLE visits (id BIGINT PRIMARY KEY)");
         factory.afterPropertiesSet();
         opened.push(factory::destroy);
         return new JpaTransactionManager(Objects.requireNonNull(factory.getObject()));
@@ -313,6 +332,29 @@ class OnCommitTests {
         assertThat(Stream.of("BeforeCommit", "AfterCommit", "Early", "Undone").map(this::text))
                 .containsExactly("first", setup == Setup.MANUAL_COMMIT ? null : "first", "completed", null);
         assertThat(log.toString().contains("called in afterCommit()")).isEqualTo(hasOutbox());
+    }
+
+    @Test
+    void changeDuringTheCommitIsMadeWithoutAnError(CapturedOutput log) {
+        commit(() -> {
+            if (manager instanceof JpaTransactionManager jpa) {
+                Visit visit = new Visit();
+                visit.onPersisted = () -> enlist("Flushed");
+                SharedEntityManagerCreator.createSharedEntityManager(
+                                Objects.requireNonNull(jpa.getEntityManagerFactory()))
+                        .persist(visit);
+            } else {
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCompletion() {
+                        enlist("Flushed");
+                    }
+                });
+            }
+        });
+
+        await().until(() -> turns("Flushed").equals(List.of("first")));
+        assertThat(log.toString()).doesNotContain("called in afterCommit()");
     }
 
     @Test
