@@ -64,7 +64,8 @@ public final class PostgresqlServer {
                     "--locale=C.UTF-8"));
             Files.writeString(data.resolve("pg_hba.conf"), "host all all samenet scram-sha-256\n", APPEND);
         } else {
-            String source = "host=%s port=%d user=%s password=%s".formatted(primary.folder, port, USER, PASSWORD);
+            String source =
+                    "host=%s port=%d user=%s password=%s".formatted(primary.folder, primary.port, USER, PASSWORD);
             run(command(
                     "pg_basebackup", "--dbname=" + source, "--write-recovery-conf", "--checkpoint=fast", "--no-sync"));
         }
@@ -111,6 +112,30 @@ public final class PostgresqlServer {
     /** Starts an asynchronous standby in another network namespace. It replicates over a Unix socket. */
     public PostgresqlServer standbyIn(List<String> launcher) throws IOException {
         return new PostgresqlServer(launcher, port, this);
+    }
+
+    /** Starts another server on loopback. */
+    public static PostgresqlServer separate() throws IOException {
+        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
+        return new PostgresqlServer();
+    }
+
+    /** Starts an asynchronous standby on loopback. */
+    public PostgresqlServer standby() throws IOException {
+        return new PostgresqlServer(List.of(), TestSocketUtils.findAvailableTcpPort(), this);
+    }
+
+    int port() {
+        return port;
+    }
+
+    /** Restores a dump of a database into a new one, and returns its URL. */
+    public String copy(String url) {
+        String copy = createDatabase();
+        String database = "--dbname=%s?user=" + USER + "&password=" + PASSWORD;
+        run(List.of(binaries + "/pg_dump", database.formatted(url.replace("jdbc:", "")), "-Fc", "--file=dump"));
+        run(List.of(binaries + "/pg_restore", database.formatted(copy.replace("jdbc:", "")), "dump"));
+        return copy;
     }
 
     /** Makes this standby a primary. */

@@ -101,7 +101,8 @@ public abstract class Database {
         try (Connection connection = dataSource.getConnection();
                 Loan loan = new Loan(connection, connection.getAutoCommit(), replacedTimeout(connection))) {
             loan.begin(networkTimeout);
-            return statements.apply(new JdbcTemplate(new SingleConnectionDataSource(connection, true)));
+            return statements.apply(
+                    new JdbcTemplate(new SingleConnectionDataSource(PostgresqlStatements.on(connection), true)));
         } catch (StoreException e) {
             throw e;
         } catch (SQLException | RuntimeException e) {

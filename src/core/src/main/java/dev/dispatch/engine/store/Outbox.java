@@ -37,21 +37,31 @@ public final class Outbox {
             INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule, trace) \
             VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)""";
 
+    /**
+     * Statistics of the outbox are always outdated, so each part leaves the planner one good index. With {@code max(id)} or {@code kind =}, it
+     * may walk all ids for each row. {@code CASE} hides conditions for which it would sort the table, or search all ended workers.
+     */
     private static final String SELECT = """
             SELECT o.id, o.kind, o.roster, o.name, o.operation, o.created_at, o.state, o.next_turn_at, o.schedule, o.trace, \
-            (SELECT w.enlisted_at FROM dispatch_workers w \
-            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name AND w.ended_at IS NOT NULL) AS last_gone, \
-            (SELECT max(l.id) FROM dispatch_outbox l WHERE l.name = o.name AND l.kind = o.kind) AS last_id \
-            FROM dispatch_outbox o WHERE o.kind IN (:kinds) AND o.roster IN (:keys) AND o.name NOT IN (:skipped) \
-            ORDER BY o.id""";
+            (SELECT CASE WHEN w.ended_at IS NOT NULL THEN w.enlisted_at END FROM dispatch_workers w \
+            WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS last_gone, \
+            (SELECT l.id FROM dispatch_outbox l WHERE l.name = o.name AND l.kind <= o.kind \
+            ORDER BY l.name DESC, l.kind DESC, l.id DESC%1$s) AS last_id \
+            FROM dispatch_outbox o WHERE CASE WHEN o.kind IN (:kinds) AND o.roster IN (:keys) THEN 1 ELSE 0 END <> 0""";
+
+    private static final String AFTER = """
+             AND o.id > :after AND (SELECT f.id FROM dispatch_outbox f WHERE f.name = o.name AND f.kind >= o.kind \
+            ORDER BY f.name, f.kind, f.id%1$s) > :after""";
 
     /**
-     * A row as it was read.
+     * An {@link OutboxRow} as it was read.
      *
+     * @param operation may be one that only a newer version knows
      * @param enlistAt the time of the row, unless the store has a namesake that enlisted later; a save would ignore the new worker then
      * @param isFollowed whether its name has a later row, also beyond this page
      */
-    record Committed(OutboxRow row, long enlistAt, boolean isFollowed) {}
+    record Committed(
+            RosterId roster, Receipt receipt, String operation, Result worker, long enlistAt, boolean isFollowed) {}
 
     private final Database store;
     private final DataSource application;
@@ -87,11 +97,7 @@ public final class Outbox {
 
     /** Writes and commits a row if others of its worker are there, and returns whether it did. For a thread without a transaction. */
     public boolean addBehindOthers(OutboxRow row) {
-        String select = "SELECT count(*) FROM dispatch_outbox WHERE kind = ? AND name = ?";
-        if (Objects.equals(
-                jdbc.queryForObject(
-                        select, Long.class, row.roster().kind(), row.worker().name()),
-                0L)) {
+        if (!hasOthers(row)) {
             return false;
         }
         if (isAfterOwnTransaction()) {
@@ -111,6 +117,17 @@ public final class Outbox {
         } catch (StoreException e) {
             throw new WorkersUnavailableException(e.getMessage() + "; the change may or may not have been made", e);
         }
+    }
+
+    private boolean hasOthers(OutboxRow row) {
+        String select = "SELECT count(*) FROM dispatch_outbox WHERE kind = ? AND name = ?";
+        return jdbc.execute((Connection connection) -> {
+            JdbcTemplate primary =
+                    new JdbcTemplate(new SingleConnectionDataSource(PostgresqlStatements.on(connection), true));
+            Long others = primary.queryForObject(
+                    select, Long.class, row.roster().kind(), row.worker().name());
+            return !Objects.equals(others, 0L);
+        });
     }
 
     /**
@@ -144,13 +161,17 @@ public final class Outbox {
                 new SqlParameterValue(Types.VARCHAR, worker.trace()));
     }
 
-    /** The first rows of these rosters, without those of some names. One statement reads them, so no row of a name overtakes another. */
-    static List<Committed> first(Database store, Set<RosterId> rosters, Set<String> skipped, int limit) {
+    /**
+     * The first rows of these rosters, without the workers that have a row up to the id {@code after}. One statement reads them, so no row of a
+     * name overtakes another.
+     */
+    static List<Committed> first(Database store, Set<RosterId> rosters, long after, int limit) {
+        String select = SELECT + (after == OutboxCursor.START ? "" : AFTER) + " ORDER BY o.id%2$s";
         return store.query(jdbc -> JdbcClient.create(committedOnly(store.dialect(), jdbc))
-                .sql(SELECT + store.dialect().limit(limit))
+                .sql(select.formatted(store.dialect().limit(1), store.dialect().limit(limit)))
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
-                .param("skipped", skipped.isEmpty() ? Set.of(" ") : skipped)
+                .param("after", after)
                 .query((row, index) -> read(row))
                 .list());
     }
@@ -186,12 +207,10 @@ public final class Outbox {
                 WorkerEntry.Deadline.planned(row.getLong("next_turn_at"), row.getLong("schedule")),
                 row.getString("trace"));
         return new Committed(
-                new OutboxRow(
-                        row.getLong("id"),
-                        new RosterId(row.getString("kind"), row.getInt("roster")),
-                        OutboxRow.Operation.valueOf(row.getString("operation")),
-                        createdAt,
-                        worker),
+                new RosterId(row.getString("kind"), row.getInt("roster")),
+                new Receipt(worker.name(), row.getLong("id"), createdAt),
+                row.getString("operation"),
+                worker,
                 Math.max(createdAt, row.getLong("last_gone") + 1),
                 row.getLong("last_id") != row.getLong("id"));
     }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,10 +30,12 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the rows of the outbox to the rosters of this instance, for each name in the order of their ids. Ids are not in the order of
- * commits, so it always reads from the beginning; a save deletes the rows. A {@link StoreLoop} calls it. Not thread-safe.
+ * commits, so it keeps returning to the beginning; a save deletes the rows. A {@link StoreLoop} calls it. Not thread-safe.
  */
 public final class OutboxRelay {
 
@@ -47,8 +50,7 @@ public final class OutboxRelay {
     /** A short turn has ended by then, so one save has the row and the turn. */
     private static final long SAVE_MILLIS = 20;
 
-    /** Below the number of parameters that all databases accept. */
-    private static final int MAX_SKIPPED = 20_000;
+    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
 
     /** What the relay needs of a kind. */
     public interface Kind {
@@ -61,8 +63,8 @@ public final class OutboxRelay {
         /** See {@link Mandate#term}. */
         long term();
 
-        /** The command that gives a worker the state of a row. */
-        WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row);
+        /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
+        WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, Result row);
     }
 
     private record Name(RosterId roster, String worker) {}
@@ -71,13 +73,13 @@ public final class OutboxRelay {
     private final Map<String, Kind> kinds;
     private final InstantSource clock;
 
-    /** Names whose rows wait. They are left out while pages are full, as they could fill each page. */
-    private final Set<String> skipped = new HashSet<>();
+    private final OutboxCursor cursor = new OutboxCursor();
+    private final Set<String> unknownOperations = new HashSet<>();
 
-    private long skippedAt;
     private long polledAt;
     private boolean hasRest;
 
+    /** {@code kinds} may grow later. */
     public OutboxRelay(Database database, Map<String, Kind> kinds, InstantSource clock) {
         this.database = database;
         this.kinds = kinds;
@@ -102,43 +104,30 @@ public final class OutboxRelay {
         kinds.forEach((name, kind) -> terms.put(name, kind.term()));
         // After a merge, the rest of a page would reach the copy of another side, which lacks the rows before
         Predicate<RosterId> mayChange = id -> kind(id).isWritable() && kind(id).term() == termOf(id, terms);
-        writable.removeIf(mayChange.negate());
-        if (skipped.size() > MAX_SKIPPED || Math.abs(polledAt - skippedAt) >= POLL_MILLIS / 2) {
-            skipped.clear();
-        }
-        List<Outbox.Committed> page = writable.isEmpty() ? List.of() : Outbox.first(database, writable, skipped, PAGE);
+        writable.removeIf(id -> !terms.containsKey(id.kind()) || !mayChange.test(id));
+        List<Outbox.Committed> page =
+                writable.isEmpty() ? List.of() : Outbox.first(database, writable, cursor.after(), PAGE);
         Map<Name, Queue<Outbox.Committed>> rows = new LinkedHashMap<>();
-        page.forEach(each -> rows.computeIfAbsent(
-                        new Name(each.row().roster(), each.row().worker().name()), name -> new ArrayDeque<>())
-                .add(each));
-        int names = rows.size();
-        Set<String> waiting = new HashSet<>();
+        page.forEach(
+                row -> rows.computeIfAbsent(new Name(row.roster(), row.worker().name()), name -> new ArrayDeque<>())
+                        .add(row));
+        int applied = 0;
         while (!rows.isEmpty()) {
-            rows.keySet().stream()
-                    .filter(name -> !writable.contains(name.roster()) || !mayChange.test(name.roster()))
-                    .toList()
-                    .forEach(name -> {
-                        rows.remove(name);
-                        waiting.add(name.worker());
-                    });
-            applyFirst(rows, loaded, terms, waiting);
+            rows.keySet().removeIf(name -> !writable.contains(name.roster()) || !mayChange.test(name.roster()));
+            applied += applyFirst(rows, loaded, terms);
         }
-        skippedAt = skipped.isEmpty() ? clock.millis() : skippedAt;
-        skipped.addAll(waiting);
-        hasRest = page.size() == PAGE || !skipped.isEmpty();
         if (page.size() == PAGE) {
+            cursor.advance(page.get(PAGE - 1).receipt().id(), applied, PAGE - applied);
             return 0;
         }
-        skipped.clear();
-        return waiting.size() < names ? SAVE_MILLIS : hasRest ? RETRY_MILLIS : POLL_MILLIS;
+        hasRest = applied < page.size() || cursor.after() != OutboxCursor.START;
+        cursor.rewind();
+        return applied > 0 ? SAVE_MILLIS : hasRest ? RETRY_MILLIS : POLL_MILLIS;
     }
 
-    /** Applies and removes the first row of each name. If that row must wait, it removes all rows of the name. */
-    private void applyFirst(
-            Map<Name, Queue<Outbox.Committed>> rows,
-            Map<RosterId, UnsavedChanges> loaded,
-            Map<String, Long> terms,
-            Set<String> waiting) {
+    /** Applies and removes the first row of each name, and returns how many are applied. If a row must wait, it removes all rows of its name. */
+    private int applyFirst(
+            Map<Name, Queue<Outbox.Committed>> rows, Map<RosterId, UnsavedChanges> loaded, Map<String, Long> terms) {
         Map<Name, WorkerLookup> present = findReplaced(rows);
         long now = clock.millis();
         Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
@@ -166,17 +155,18 @@ public final class OutboxRelay {
                         || LongStream.of(refused)
                                 .anyMatch(row -> row == change.row().id())) {
                     rows.remove(new Name(id, change.row().name()));
-                    waiting.add(change.row().name());
                 }
             }
         });
+        int applied = rows.size();
         rows.values().removeIf(Queue::isEmpty);
+        return applied;
     }
 
     /** Reads the workers whose next row is a put: their deadline depends on the one that they have. */
     private Map<Name, WorkerLookup> findReplaced(Map<Name, Queue<Outbox.Committed>> rows) {
         Map<Name, Queue<Outbox.Committed>> puts = new LinkedHashMap<>(rows);
-        puts.values().removeIf(queue -> queue.element().row().operation() != OutboxRow.Operation.PUT);
+        puts.values().removeIf(queue -> !isPut(queue.element()));
         return StoredRosters.askAll(
                 puts,
                 (name, unused) -> kind(name.roster())
@@ -185,24 +175,41 @@ public final class OutboxRelay {
                         .thenApply(found -> Objects.requireNonNullElse(found, WorkerLookup.UNKNOWN)));
     }
 
-    private ApplyOutbox.Change change(Outbox.Committed committed, @Nullable WorkerSnapshot replaced, long now) {
-        OutboxRow row = committed.row();
+    private static boolean isPut(Outbox.Committed row) {
+        return row.operation().equals(OutboxRow.Operation.PUT.name());
+    }
+
+    private ApplyOutbox.Change change(Outbox.Committed row, @Nullable WorkerSnapshot replaced, long now) {
+        int put = replaced == null ? 1 : WorkerRoster.Update.MADE.ordinal();
+        return new ApplyOutbox.Change(
+                row.receipt(), command(row, replaced, now), isPut(row) ? put : ApplyOutbox.ANY, row.isFollowed());
+    }
+
+    /** Null if this instance cannot apply the row. */
+    private @Nullable RosterCommand<Integer> command(
+            Outbox.Committed row, @Nullable WorkerSnapshot replaced, long now) {
+        Optional<OutboxRow.Operation> operation = OutboxRow.Operation.named(row.operation());
+        if (operation.isEmpty()) {
+            if (unknownOperations.add(row.operation())) {
+                log.warn(
+                        "dispatch_outbox has the operation {}, which this version does not know, first for {} ({}); "
+                                + "such workers wait until a newer version runs, or until you delete these rows",
+                        row.operation(),
+                        row.worker().name(),
+                        row.roster().kind());
+            }
+            return null;
+        }
         UUID id = UUID.randomUUID();
         WorkerSelection named = WorkerSelection.named(List.of(row.worker().name()));
-        RosterCommand<Integer> command = switch (row.operation()) {
+        return switch (operation.get()) {
             case ENLIST, PUT ->
                 replaced != null
                         ? kind(row.roster()).replacement(replaced, row.worker())
-                        : new WorkerCommand.EnlistWorkers(id, Results.of(List.of(row.worker())), committed.enlistAt());
+                        : new WorkerCommand.EnlistWorkers(id, Results.of(List.of(row.worker())), row.enlistAt());
             case RUN -> new WorkerCommand.SteerWorkers(id, named, WorkerRoster.Steering.RUN, now);
             case TERMINATE -> new RosterCommand.Terminate(id, named, now);
         };
-        int put = replaced == null ? 1 : WorkerRoster.Update.MADE.ordinal();
-        return new ApplyOutbox.Change(
-                row.receipt(),
-                command,
-                row.operation() == OutboxRow.Operation.PUT ? put : ApplyOutbox.ANY,
-                committed.isFollowed());
     }
 
     private static long termOf(RosterId roster, Map<String, Long> terms) {

@@ -1,7 +1,8 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Result;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A change of a worker in the outbox.
@@ -17,10 +18,11 @@ public record OutboxRow(long id, RosterId roster, Operation operation, long crea
         ENLIST,
         PUT,
         RUN,
-        TERMINATE
-    }
+        TERMINATE;
 
-    Receipt receipt() {
-        return new Receipt(worker.name(), id, createdAt);
+        /** Empty if this version does not know the name. */
+        static Optional<Operation> named(String name) {
+            return Stream.of(values()).filter(each -> each.name().equals(name)).findAny();
+        }
     }
 }

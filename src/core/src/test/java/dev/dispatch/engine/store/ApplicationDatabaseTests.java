@@ -189,16 +189,16 @@ class ApplicationDatabaseTests {
                 1,
                 Result.ofNew(
                         name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"));
-        Function<Set<String>, List<OutboxRow>> rows = skipped -> Outbox.first(table, Set.of(SITES), skipped, 9).stream()
-                .map(Outbox.Committed::row)
-                .toList();
+        Function<Long, List<Outbox.Committed>> rows = after -> Outbox.first(table, Set.of(SITES), after, 9);
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
         transaction.executeWithoutResult(
                 status -> Stream.of("ada", "Ada", "Adá").map(row).forEach(outbox::add));
 
         assertThat(outbox.addBehindOthers(row.apply("ADA"))).isFalse();
         assertThat(outbox.addBehindOthers(row.apply("Ada"))).isTrue();
-        List<OutboxRow> committed = rows.apply(Set.of("ada"));
+        List<Outbox.Committed> committed =
+                rows.apply(rows.apply(OutboxCursor.START).get(0).receipt().id());
+        assertThat(committed).map(Outbox.Committed::isFollowed).containsExactly(true, false, false);
         assertThat(committed).map(each -> each.worker().name()).containsExactly("Ada", "Adá", "Ada");
         assertThat(committed.get(0).worker().state())
                 .asString(StandardCharsets.UTF_8)
@@ -206,7 +206,7 @@ class ApplicationDatabaseTests {
         assertThat(committed.get(0).worker().trace()).isEqualTo("trace");
         Runnable save = () -> table.save(
                 Map.of(SITES, List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))),
-                Map.of(SITES, committed.stream().map(OutboxRow::receipt).toList()),
+                Map.of(SITES, committed.stream().map(Outbox.Committed::receipt).toList()),
                 Map.of());
         if (database == TestDatabase.SQLITE) { // has one writer at a time
             save.run();
@@ -216,7 +216,9 @@ class ApplicationDatabaseTests {
             if (database != TestDatabase.SQLITE) {
                 save.run();
             }
-            assertThat(rows.apply(Set.of())).map(each -> each.worker().name()).containsExactly("ada");
+            assertThat(rows.apply(OutboxCursor.START))
+                    .map(each -> each.worker().name())
+                    .containsExactly("ada");
         });
     }
 

@@ -268,7 +268,7 @@ class ApplicationPoolTests {
                 });
             });
 
-            assertThat(Outbox.first(table, Set.of(sites), Set.of(), 1))
+            assertThat(Outbox.first(table, Set.of(sites), OutboxCursor.START, 1))
                     .singleElement()
                     .matches(Outbox.Committed::isFollowed);
         }

@@ -3,8 +3,8 @@ package dev.dispatch.engine.registry.protocol;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.WorkerRoster;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies rows of the outbox, one of each name, and answers the ids of those that must wait; see {@link WorkerRoster#apply}.
@@ -17,17 +17,21 @@ public record ApplyOutbox(long from, List<Change> changes, long now) implements 
     /**
      * What a row asks for.
      *
+     * @param command null if the sender cannot apply the row, which then waits
      * @param expected the answer of the command if the row is done
      */
-    public record Change(Receipt row, RosterCommand<Integer> command, int expected, boolean isFollowed) {}
+    public record Change(Receipt row, @Nullable RosterCommand<Integer> command, int expected, boolean isFollowed) {
+
+        private boolean tryOn(WorkerRoster roster) {
+            return command != null && (command.run(roster) == expected || expected == ANY);
+        }
+    }
 
     @Override
     public long[] run(WorkerRoster roster) {
         LongStream.Builder waiting = LongStream.builder();
         for (Change change : changes) {
-            BooleanSupplier isDone =
-                    () -> change.command().run(roster) == change.expected() || change.expected() == ANY;
-            if (!roster.apply(change.row(), from, isDone, change.isFollowed(), now)) {
+            if (!roster.apply(change.row(), from, () -> change.tryOn(roster), change.isFollowed(), now)) {
                 waiting.add(change.row().id());
             }
         }
