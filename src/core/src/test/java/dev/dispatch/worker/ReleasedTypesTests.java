@@ -14,27 +14,39 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that were written against the released types still compile and link. */
+@ParameterizedClass
+@ValueSource(strings = {"35a3e0a", "732c7881"})
 class ReleasedTypesTests {
     private static final List<Class<?>> TYPES = List.of(
+            AutoConfigureTestWorkers.class,
+            InsufficientMemoryException.class,
+            OnCommit.class,
             RegistryUnavailableException.class,
             Schedule.class,
             Status.class,
             TestWorkers.class,
             Turn.class,
+            UnreadableStateException.class,
             Worker.class,
-            Workers.class);
+            Workers.class,
+            WorkersUnavailableException.class);
     private static final String ABSTRACT = ": abstract ";
 
-    private final List<String> released =
-            Files.readAllLines(Path.of("src/core/src/test/resources/released/35a3e0a/types.txt"));
-    private final List<String> present = TYPES.stream()
-            .flatMap(type -> signatures(type).distinct().map(line -> type.getSimpleName() + ": " + line))
-            .map(line -> line.replace("java.lang.", "").replace("dev.dispatch.worker.", ""))
-            .toList();
+    private final List<String> released;
+    private final List<String> present;
 
-    ReleasedTypesTests() throws IOException {}
+    ReleasedTypesTests(String version) throws IOException {
+        released = Files.readAllLines(Path.of("src/core/src/test/resources/released", version, "types.txt"));
+        present = TYPES.stream()
+                .filter(type -> released.stream().anyMatch(line -> line.startsWith(type.getSimpleName() + ": ")))
+                .flatMap(type -> signatures(type).distinct().map(line -> type.getSimpleName() + ": " + line))
+                .map(line -> line.replace("java.lang.", "").replace("dev.dispatch.worker.", ""))
+                .toList();
+    }
 
     /** An abstract method may get a default. */
     @Test

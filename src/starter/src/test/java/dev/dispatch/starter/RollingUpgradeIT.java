@@ -2,14 +2,12 @@ package dev.dispatch.starter;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.MINUTES;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.example.ledger.LedgerApplication;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,7 +73,7 @@ class RollingUpgradeIT {
     @ParameterizedTest
     @MethodSource("earlier")
     void upgradeAndRollbackLoseNoAcknowledgedChange(String commit) throws Exception {
-        Path earlier = commit.equals(TODAY) ? Host.JAR : build(commit);
+        Path earlier = commit.equals(TODAY) ? Host.JAR : Builds.starter(commit, folder);
         for (int i = 0; i < INSTANCES; i++) {
             start(earlier, "first");
         }
@@ -98,14 +96,6 @@ class RollingUpgradeIT {
                 .isEmpty();
     }
 
-    private Path build(String commit) throws IOException, InterruptedException {
-        Program.start(
-                        folder,
-                        List.of(Path.of(".ci/build-commit").toAbsolutePath().toString(), commit, "starter"))
-                .awaitExit(0);
-        return Path.of("target/commits", commit, "starter.jar");
-    }
-
     /** With a surge, as in the manifests of the example. */
     private void replaceEach(Path starter, String version) throws IOException, InterruptedException {
         for (int i = 0; i < INSTANCES; i++) {
@@ -121,7 +111,7 @@ class RollingUpgradeIT {
                 folder,
                 List.of(
                         "-cp",
-                        classPath(starter),
+                        Builds.classPath(Host.CLASSES, starter),
                         LedgerApplication.class.getName(),
                         "--spring.profiles.active=" + version,
                         "--server.address=127.0.0.1",
@@ -139,16 +129,6 @@ class RollingUpgradeIT {
         Instance instance = new Instance(program, RestClient.create("http://127.0.0.1:" + port), new AtomicInteger());
         instances.add(instance);
         return instance;
-    }
-
-    /** The libraries of this test, with a starter as the only jar of Dispatch. */
-    private static String classPath(Path starter) {
-        Stream<Path> libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .map(Path::of)
-                .filter(file -> file.getFileName().toString().matches("(?!dispatch-|hazelcast).*\\.jar"));
-        return Stream.concat(Stream.of(Host.CLASSES, starter), libraries)
-                .map(file -> file.toAbsolutePath().toString())
-                .collect(joining(File.pathSeparator));
     }
 
     /** Gives an instance a client for as long as it lives, and waits until that client has changed each account. */

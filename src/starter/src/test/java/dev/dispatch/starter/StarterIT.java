@@ -9,7 +9,6 @@ import com.example.host.HostApplication;
 import com.example.host.Inventory;
 import dev.dispatch.starter.Host.With;
 import dev.dispatch.testing.FreePorts;
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -131,7 +129,7 @@ class StarterIT {
         String oldest =
                 classPath(Host.CACHE_API, With.BUNDLE) + File.pathSeparator + classPath(Host.MINIMAL, With.CORE);
 
-        compile(Path.of("src/core/src/main/java"), oldest, classes);
+        Builds.compile(Path.of("src/core/src/main/java"), oldest, classes);
     }
 
     @Test
@@ -148,7 +146,7 @@ class StarterIT {
         String processor = "org.springframework.boot.SpringApplicationAotProcessor";
         Program.java(folder, List.of("-cp", classPath, processor, MAIN, to, to, to, "com.example", "host"))
                 .awaitExit(0);
-        compile(generated, classPath, generated);
+        Builds.compile(generated, classPath, generated);
 
         Program application = start(classPath, "-Dspring.aot.enabled=true");
 
@@ -265,17 +263,5 @@ class StarterIT {
 
     private static String artifact(Path jar) {
         return jar.getName(jar.getNameCount() - 3).toString();
-    }
-
-    private static void compile(Path sources, String classPath, Path classes) throws IOException {
-        try (Stream<Path> files = Files.walk(sources)) {
-            String[] arguments = Stream.concat(
-                            Stream.of("-proc:none", "-parameters", "-cp", classPath, "-d", classes.toString()),
-                            files.map(Path::toString).filter(file -> file.endsWith(".java")))
-                    .toArray(String[]::new);
-            ByteArrayOutputStream errors = new ByteArrayOutputStream();
-            int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments);
-            assertThat(status).as("%s", errors).isZero();
-        }
     }
 }

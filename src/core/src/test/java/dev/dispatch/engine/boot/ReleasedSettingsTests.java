@@ -22,7 +22,10 @@ class ReleasedSettingsTests {
             new WebApplicationContextRunner().withUserConfiguration(UnstartedApplication.class);
 
     @ParameterizedTest
-    @CsvFileSource(resources = "/released/35a3e0a/settings.txt", delimiter = '|', numLinesToSkip = 1)
+    @CsvFileSource(
+            resources = {"/released/35a3e0a/settings.txt", "/released/732c7881/settings.txt"},
+            delimiter = '|',
+            numLinesToSkip = 1)
     void releasedSettingKeepsNameAndDefault(String name, @Nullable String byDefault, String other) {
         application.run(context -> assertValue(context, name, byDefault));
         application.withPropertyValues(name + "=" + other).run(context -> assertValue(context, name, other));

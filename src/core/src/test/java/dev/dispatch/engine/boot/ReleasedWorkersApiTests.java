@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -34,7 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedWorkersApiTests {
-    private static final Path RELEASED = Path.of("src/core/src/test/resources/released/35a3e0a");
+    /** The oldest comes last, because its requests terminate the workers. */
+    private static final List<String> VERSIONS = List.of("732c7881", "35a3e0a");
 
     private final ConfigurableApplicationContext application;
     private final MockMvcTester mvc;
@@ -56,9 +59,8 @@ class ReleasedWorkersApiTests {
         application.close();
     }
 
-    /** Each paragraph of the file is a request, followed by what its answer must have. */
-    @Test
-    void releasedRoutesAndFieldsRemain() throws IOException {
+    @BeforeAll
+    void takeTurns() {
         Workers<Device> devices = DeviceApplication.workers(application, "devices");
         devices.enlist("Healthy", new Device("10.0.0.1", 0));
         devices.enlist("Failing", new Device("10.9.0.1", 0));
@@ -68,8 +70,12 @@ class ReleasedWorkersApiTests {
             assertThat(answer("GET /dispatch/api/workers/devices/Failing")).contains(".lastFailure: object");
             assertThat(answer("GET /dispatch/api/workers/reports/Running")).contains(".runningSince: string");
         });
+    }
 
-        for (String paragraph : Files.readString(RELEASED.resolve("api.txt")).split("\n\n", -1)) {
+    /** Each paragraph of the file is a request, followed by what its answer must have. */
+    @Test
+    void releasedRoutesAndFieldsRemain() throws IOException {
+        for (String paragraph : released("api.txt").split("\n\n", -1)) {
             List<String> lines = paragraph.lines().map(String::strip).toList();
             assertThat(answer(lines.get(0))).as(lines.get(0)).containsAll(lines.subList(1, lines.size()));
         }
@@ -84,7 +90,20 @@ class ReleasedWorkersApiTests {
                 .lines()
                 .map(line -> line.startsWith("#") ? line : line.substring(0, line.lastIndexOf(' ')));
 
-        assertThat(metrics).containsAll(Files.readAllLines(RELEASED.resolve("metrics.txt")));
+        assertThat(metrics)
+                .containsAll(released("metrics.txt")
+                        .lines()
+                        .filter(line -> !line.isEmpty())
+                        .toList());
+    }
+
+    /** The files of all versions, with an empty line between them. */
+    private static String released(String file) throws IOException {
+        StringJoiner texts = new StringJoiner("\n");
+        for (String version : VERSIONS) {
+            texts.add(Files.readString(Path.of("src/core/src/test/resources/released", version, file)));
+        }
+        return texts.toString();
     }
 
     /** Sends a method, an address and optionally JSON. Returns the status, the media type, and each field with its type. */

@@ -1,58 +1,139 @@
 package dev.dispatch.engine.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.engine.store.ItemApplication.ItemWorker;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.web.context.WebApplicationContext;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
-/** The stores of workers that a released version wrote, each with what its API listed before the graceful stop. */
+/** The stores of workers that released versions wrote, each with what its API answered before the graceful stop. */
 @Tag("cluster")
 class ReleasedWorkersTests {
-    private static final Path RELEASED = Path.of("src/core/src/test/resources/released/35a3e0a");
+    private static final Path RELEASED = Path.of("src/core/src/test/resources/released");
+    private static final String LISTING = "?size=500&sort=name";
 
-    @Test
-    void sqliteOpensWhole(@TempDir Path folder) throws IOException {
-        Path file = Files.copy(RELEASED.resolve("workers.sqlite.db"), folder.resolve("workers.db"));
+    private final Path folder;
 
-        assertOpensWhole("jdbc:sqlite:" + file, "workers.json", "e5fc081f-38cc-3e2b-a1d6-b7236cb96dfc");
+    ReleasedWorkersTests(@TempDir Path folder) {
+        this.folder = folder;
     }
 
-    @Test
-    void postgresqlOpensWhole() throws IOException {
-        String url = PostgresqlServer.shared().createDatabase();
-        PostgresqlServer.execute(url, Files.readString(RELEASED.resolve("workers.postgresql.sql")));
+    /** Users have copied the scripts into their migrations, whose tools compare checksums. */
+    @ParameterizedTest
+    @CsvFileSource(resources = "/released/732c7881/scripts.txt", delimiter = ' ')
+    void releasedScriptNeverChanges(String sha256, Path script) throws Exception {
+        byte[] text = Files.readString(script).replace("\r\n", "\n").getBytes(UTF_8);
 
-        assertOpensWhole(url, "workers.postgresql.json", "77fd3cff-ad85-3867-b161-663a75a1560f");
+        assertThat(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text)))
+                .isEqualTo(sha256);
     }
 
-    /** The released version gave {@code failingId} to the attempts of the worker Broken. */
-    private static void assertOpensWhole(String url, String listing, String failingId) throws IOException {
-        try (HikariDataSource pool = ItemApplication.pool(url);
-                ConfigurableApplicationContext instance =
-                        ItemApplication.on(pool).run()) {
-            assertThat(MockMvcTester.from((WebApplicationContext) instance)
-                            .get()
-                            .uri("/dispatch/api/workers/items?size=500&sort=name"))
-                    .bodyJson()
-                    .isLenientlyEqualTo(Files.readString(RELEASED.resolve(listing)));
+    @ParameterizedTest
+    @CsvSource({
+        "SQLITE,     workers.json,            e5fc081f-38cc-3e2b-a1d6-b7236cb96dfc",
+        "POSTGRESQL, workers.postgresql.json, 77fd3cff-ad85-3867-b161-663a75a1560f"
+    })
+    void storeOf35a3e0aOpensWhole(TestDatabase database, String listing, String failingId) throws IOException {
+        open(restore(database, "35a3e0a/workers"), instance -> {
+            assertAnswer(instance, LISTING, read("35a3e0a/" + listing).toString());
+            assertRetryHasId(instance, failingId);
+        });
+    }
 
+    /** Each outbox has four rows for the worker Waiting: enlist, terminate, put with the count 7, and run. */
+    @ParameterizedTest
+    @EnumSource
+    void storeOf732c7881OpensWholeWithItsOutbox(TestDatabase database) throws IOException {
+        JsonNode before = read("732c7881/workers." + name(database) + ".json");
+
+        open(restore(database, "732c7881/workers"), instance -> {
             Workers<?> items = instance.getBean(Workers.class);
-            items.resume("Broken");
-            items.run("Broken");
             await().untilAsserted(() ->
-                    assertThat(instance.getBean(ItemWorker.class).ids).containsEntry("Broken", failingId));
+                    assertThat(items.find("Waiting").<Object>map(Status::state)).contains(new Item("waited", 0, 8, 0)));
+            items.terminate("Waiting");
+
+            assertAnswer(instance, LISTING, before.required("listing").toString());
+            assertAnswer(instance, "/Edited", before.required("edited").toString());
+            assertAnswer(instance, "/Ended?ended=true", "{state: {count: 3}, ended: {}}");
+            assertRetryHasId(instance, before.required("failingId").asString());
+        });
+    }
+
+    @Test
+    void storeOf732c7881OpensWholeUnderAnotherClusterName() throws IOException {
+        open(
+                restore(TestDatabase.POSTGRESQL, "732c7881/load"),
+                instance -> assertAnswer(
+                        instance, LISTING, read("732c7881/load.postgresql.json").toString()));
+    }
+
+    /** Returns the URL of a new database that holds a released store. */
+    private String restore(TestDatabase database, String store) throws IOException {
+        if (database == TestDatabase.SQLITE) {
+            return "jdbc:sqlite:" + Files.copy(RELEASED.resolve(store + ".sqlite.db"), folder.resolve("workers.db"));
         }
+        String url = database.create(folder);
+        String dump = Files.readString(RELEASED.resolve(store + "." + name(database) + ".sql"));
+        boolean isMysql = database == TestDatabase.MYSQL || database == TestDatabase.MARIADB;
+        PostgresqlServer.execute(isMysql ? url + "&allowMultiQueries=true" : url, dump);
+        return url;
+    }
+
+    private static void open(String url, Consumer<ConfigurableApplicationContext> checks) {
+        try (HikariDataSource pool = ItemApplication.pool(url);
+                ConfigurableApplicationContext instance = ItemApplication.on(pool)
+                        .run(
+                                "--dispatch.city=Gotham",
+                                "--dispatch.cluster.name=items",
+                                "--dispatch.workers.items.keep-ended=36500d")) {
+            checks.accept(instance);
+        }
+    }
+
+    private static void assertAnswer(ConfigurableApplicationContext instance, String path, String expected) {
+        assertThat(MockMvcTester.from((WebApplicationContext) instance).get().uri("/dispatch/api/workers/items" + path))
+                .bodyJson()
+                .isLenientlyEqualTo(expected);
+    }
+
+    /** The released version gave this id to the attempts of the worker Broken. */
+    private static void assertRetryHasId(ConfigurableApplicationContext instance, String id) {
+        Workers<?> items = instance.getBean(Workers.class);
+        items.resume("Broken");
+        items.run("Broken");
+        await().untilAsserted(
+                        () -> assertThat(instance.getBean(ItemWorker.class).ids).containsEntry("Broken", id));
+    }
+
+    private static JsonNode read(String file) {
+        return JsonMapper.shared().readTree(RELEASED.resolve(file));
+    }
+
+    private static String name(TestDatabase database) {
+        return database.name().toLowerCase(Locale.ROOT);
     }
 }

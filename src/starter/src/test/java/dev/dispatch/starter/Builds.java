@@ -1,0 +1,49 @@
+package dev.dispatch.starter;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** Builds earlier starters, and applications on a starter. */
+final class Builds {
+    private Builds() {}
+
+    /** Returns the jar of a commit's starter. The log of the build goes into the folder. */
+    static Path starter(String commit, Path folder) throws IOException, InterruptedException {
+        Program.start(
+                        folder,
+                        List.of(Path.of(".ci/build-commit").toAbsolutePath().toString(), commit, "starter"))
+                .awaitExit(0);
+        return Path.of("target/commits", commit, "starter.jar");
+    }
+
+    /** An application's classes and the libraries of these tests, with a starter as the only jar of Dispatch. */
+    static String classPath(Path classes, Path starter) {
+        Stream<Path> libraries = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .map(Path::of)
+                .filter(file -> file.getFileName().toString().matches("(?!dispatch-|hazelcast).*\\.jar"));
+        return Stream.concat(Stream.of(classes, starter), libraries)
+                .map(file -> file.toAbsolutePath().toString())
+                .collect(joining(File.pathSeparator));
+    }
+
+    static void compile(Path sources, String classPath, Path classes) throws IOException {
+        try (Stream<Path> files = Files.walk(sources)) {
+            String[] arguments = Stream.concat(
+                            Stream.of("-proc:none", "-parameters", "-cp", classPath, "-d", classes.toString()),
+                            files.map(Path::toString).filter(file -> file.endsWith(".java")))
+                    .toArray(String[]::new);
+            ByteArrayOutputStream errors = new ByteArrayOutputStream();
+            int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments);
+            assertThat(status).as("%s", errors).isZero();
+        }
+    }
+}
