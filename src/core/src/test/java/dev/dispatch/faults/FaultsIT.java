@@ -1,8 +1,8 @@
 package dev.dispatch.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dispatch.testing.NeedsNetworks;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,10 +10,10 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three rows of {@code bin/measure faults}, side by side and without their limits of time. */
+@NeedsNetworks
 class FaultsIT {
     @Test
     void onlyOneSideActsAndNoChangeIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) {
-        assumeTrue("root".equals(System.getProperty("user.name")), "Needs root, to create networks");
         List<Scenario> scenarios = List.of(Scenario.CUT_OFF, Scenario.CUT_APART, Scenario.DEFAULT_DISCOVERY);
 
         List<Row> rows = MeasureFaults.run(scenarios, 1, MeasureFaults.java(), logs);

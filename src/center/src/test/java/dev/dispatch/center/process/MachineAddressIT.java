@@ -2,14 +2,15 @@ package dev.dispatch.center.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.dispatch.testing.NeedsNetworks;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Centers on a machine with a network of its own. */
+@NeedsNetworks
 class MachineAddressIT {
     @RegisterExtension
     static final ProcessCluster cluster = new ProcessCluster()
@@ -19,7 +20,6 @@ class MachineAddressIT {
 
     @Test
     void centerWithoutMembersSaysThatItIsAloneUntilItFindsAnother() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "Needs root, to create a network");
         Map<String, String> settings =
                 Map.of("DISPATCH_CLUSTER_MEMBERS", "127.0.0.1", "DISPATCH_CLUSTER_NAME", "alone");
         String warning = "Gotham finds no other center. It listens beyond loopback without DISPATCH_CLUSTER_MEMBERS";
@@ -46,7 +46,6 @@ class MachineAddressIT {
     /** As after {@code docker network disconnect} and {@code connect}. */
     @Test
     void centerIsNotReadyWithoutItsAddressAndEndsIfOthersContinueItsHeroes() {
-        assumeTrue("root".equals(System.getProperty("user.name")), "Needs root, to create a network");
         CenterProcess gotham = cluster.startInOwnNetwork(Map.of("CITY_NAME", "Gotham", "PORT", "4900"));
         await().atMost(Duration.ofSeconds(150)).until(() -> gotham.output().contains("Gotham is ready"));
         await().untilAsserted(() -> assertThat(readiness(gotham))
