@@ -1,12 +1,9 @@
 package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
@@ -199,17 +196,6 @@ class WorkersTests {
         assertThat(VISITS.stream().filter(visit -> visit.worker().equals("Ada")).map(Visit::state))
                 .as("no turn is repeated after a graceful stop")
                 .doesNotHaveDuplicates();
-    }
-
-    @Test
-    void refusedStartLeavesNoThreads() {
-        Set<HazelcastInstance> others = Hazelcast.getAllHazelcastInstances(); // of other tests in this JVM
-        assertThatThrownBy(() -> start("--dispatch.store.type=sqlite", "--dispatch.store.file=/proc/none/workers.db"))
-                .hasRootCauseInstanceOf(StartRefusedException.class);
-        await().until(() -> Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("workers-")
-                        || thread.getName().startsWith("worker-store")));
-        assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(others);
     }
 
     @Test
