@@ -11,13 +11,13 @@ import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -43,7 +43,7 @@ class PoolLimitTests {
     private final GenericApplicationContext application = new GenericApplicationContext();
     private final HikariDataSource pool = pool("dataSource");
     private final HikariDataSource reports = pool("reports");
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     private final AtomicInteger completed = new AtomicInteger();
     private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
@@ -63,10 +63,25 @@ class PoolLimitTests {
         if (gates.isEmpty()) {
             application.refresh();
             gates = ApplicationPool.findAll(application.getBeanFactory()).stream()
-                    .map(each -> new PoolGate(each, clock))
+                    .map(each -> new PoolGate(countingOnce(each), clock))
                     .toList();
         }
         return new PoolLimit(gates, 256, clock);
+    }
+
+    /**
+     * For a moment, HikariCP counts a thread that gets its connection as both active and waiting. The gate forgets such a count
+     * when time passes, but the clock of these tests stands still.
+     */
+    private ApplicationPool countingOnce(ApplicationPool real) {
+        return new ApplicationPool(real.bean(), real.keys(), real.size(), real.active(), () -> {
+            long queued = threads.stream().filter(PoolLimitTests::isQueued).count();
+            return (int) Math.min(queued, real.waiting().getAsInt());
+        });
+    }
+
+    private static boolean isQueued(Thread thread) {
+        return String.valueOf(LockSupport.getBlocker(thread)).contains("SynchronousQueue");
     }
 
     @AfterEach
@@ -167,9 +182,9 @@ class PoolLimitTests {
         PoolLimit reporting = kind();
         begin(kind(), 10, () -> slowQuery(pool));
         begin(kind(), 10, () -> slowQuery(pool));
+        awaitActive(pool, 8);
         begin(reporting, 10, () -> slowQuery(reports));
 
-        awaitActive(pool, 8);
         awaitActive(reports, 8);
         assertThat(limitAfter(reporting, 20)).isEqualTo(8 + 2);
         assertThat(reporting.obstacle()).isNull(); // a moment proves nothing
@@ -191,6 +206,22 @@ class PoolLimitTests {
 
         assertThat(calls.limit()).isEqualTo(256);
         assertThat(calls.obstacle()).isNull();
+    }
+
+    @Test
+    void gateForgetsATurnThatThePoolCountedTwice() {
+        AtomicInteger active = new AtomicInteger();
+        AtomicInteger waiting = new AtomicInteger();
+        PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, waiting::get), clock);
+        PoolGate.Lane lane = new PoolGate.Lane();
+        while (gate.tryEnter(lane)) {
+            waiting.set(active.incrementAndGet() == 3 ? 1 : 0);
+        }
+        assertThat(active).hasValue(7);
+
+        now.addAndGet(3_000);
+
+        assertThat(gate.tryEnter(lane)).isTrue();
     }
 
     @Test
@@ -235,10 +266,7 @@ class PoolLimitTests {
         begin(kind, 5, () -> slowQuery(pool));
         awaitActive(pool, 10);
         await().until(() -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 2);
-        threads.stream()
-                .filter(thread ->
-                        !String.valueOf(LockSupport.getBlocker(thread)).contains("SynchronousQueue"))
-                .forEach(Thread::interrupt);
+        threads.stream().filter(thread -> !isQueued(thread)).forEach(Thread::interrupt);
 
         await().until(() -> failures.size() == 3);
         stop();
