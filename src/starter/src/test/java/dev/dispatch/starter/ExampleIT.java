@@ -137,8 +137,10 @@ class ExampleIT {
             for (int site = 0; site < SITES; site++) {
                 watch(staying, site, 8080); // each container checks itself
             }
-            await().untilAsserted(
-                            () -> assertThat(checkers(staying)).hasSize(SITES).contains("Gotham", "Metropolis"));
+            await().untilAsserted(() -> assertThat(checkers(staying))
+                    .hasSize(SITES)
+                    .allMatch(name -> name.endsWith(":5701"))
+                    .matches(names -> names.stream().distinct().count() == 2));
 
             shell("docker stop " + containers.get(0));
 
