@@ -1,34 +1,49 @@
 package dev.dispatch.center.cluster;
 
+import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.PartitionService;
 import dev.dispatch.engine.cluster.TaskFailures;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
  * Whether every superhero has all its backups. A backup is required only if there is a center to hold it, so a single center is
- * always safe. The check asks every center and can take seconds after a crash, so it runs in the background.
+ * always safe. The check asks every center and can take seconds after a crash, so it runs in the background. While a check is
+ * slow, callers get the answer of the previous one.
  */
 @Component
 public class BackupSafety {
+    /** An older answer does not allow to stop a center. */
+    private static final Duration MAX_AGE = Duration.ofSeconds(2);
+
+    /** The result of a check, which is valid only while the same centers hold data. */
+    private record Answer(Set<UUID> holders, Set<UUID> unsafe, Instant at) {}
+
     private final HazelcastInstance hazelcast;
-    private final BackgroundQuery<Set<UUID>> query;
+    private final InstantSource clock;
+    private final BackgroundQuery<Answer> query;
+    private volatile @Nullable Answer last;
     private volatile boolean wereSafe;
 
-    BackupSafety(HazelcastInstance hazelcast, TaskFailures failures) {
+    BackupSafety(HazelcastInstance hazelcast, InstantSource clusterClock, TaskFailures failures) {
         this.hazelcast = hazelcast;
+        this.clock = clusterClock;
         this.query = new BackgroundQuery<>("backup-safety", Duration.ofSeconds(1), failures);
     }
 
-    /** False if a backup is missing, or if the check fails or takes more than half a second. */
+    /** Whether a check of the last two seconds has found all backups. Waits for half a second at most. */
     public boolean areBackupsSafe() {
-        Set<UUID> unsafe = unsafeWithin(500);
+        Instant oldest = clock.instant().minus(MAX_AGE);
+        Set<UUID> unsafe = unsafe(Duration.ofMillis(500), oldest);
         return unsafe != null && unsafe.isEmpty();
     }
 
@@ -37,30 +52,53 @@ public class BackupSafety {
         return wereSafe || areBackupsSafe();
     }
 
-    /** The ids of the centers whose superheroes lack a backup; null if the check fails or takes over 50 ms, or if this center has left. */
+    /**
+     * The ids of the centers whose superheroes lacked a backup at the last check, or of all if the centers have changed since. Null before
+     * the first answer, and if this center has left. Waits for 50 ms at most, except for the first answer.
+     */
     public @Nullable Set<UUID> unsafe() {
-        return unsafeWithin(50);
+        return unsafe(Duration.ofMillis(last == null ? 500 : 50), Instant.MIN);
     }
 
-    private @Nullable Set<UUID> unsafeWithin(int millis) {
+    private @Nullable Set<UUID> unsafe(Duration timeout, Instant oldest) {
         if (!hazelcast.getLifecycleService().isRunning()) {
             return null;
         }
-        return query.run(this::check, Duration.ofMillis(millis))
-                .<@Nullable Set<UUID>>handle((unsafe, failure) -> unsafe)
+        Cluster cluster = hazelcast.getCluster();
+        Answer answer = query.run(this::check, timeout)
+                .<@Nullable Answer>handle((fresh, failure) -> fresh != null ? fresh : lastSince(oldest))
                 .join();
+        if (answer == null) {
+            return null;
+        }
+        Set<Member> members = cluster.getMembers();
+        return answer.holders().equals(holders(members)) ? answer.unsafe() : ids(members.stream());
     }
 
-    private Set<UUID> check() {
+    private @Nullable Answer lastSince(Instant oldest) {
+        Answer answer = last;
+        return answer == null || answer.at().isBefore(oldest) ? null : answer;
+    }
+
+    private Answer check() {
         PartitionService partitions = hazelcast.getPartitionService();
         Set<Member> members = hazelcast.getCluster().getMembers();
-        if (partitions.isClusterSafe()) { // Asks all members in parallel; the next lines ask them in turn
+        Set<UUID> unsafe = Set.of();
+        if (partitions.isClusterSafe()) { // Asks all members in parallel; isMemberSafe asks them in turn
             wereSafe = true;
-            return Set.of();
+        } else {
+            unsafe = ids(members.stream().filter(member -> !partitions.isMemberSafe(member)));
         }
-        return members.stream()
-                .filter(member -> !partitions.isMemberSafe(member))
-                .map(Member::getUuid)
-                .collect(Collectors.toUnmodifiableSet());
+        Answer answer = new Answer(holders(members), unsafe, clock.instant());
+        last = answer;
+        return answer;
+    }
+
+    private static Set<UUID> holders(Set<Member> members) {
+        return ids(members.stream().filter(member -> !member.isLiteMember()));
+    }
+
+    private static Set<UUID> ids(Stream<Member> members) {
+        return members.map(Member::getUuid).collect(Collectors.toUnmodifiableSet());
     }
 }
