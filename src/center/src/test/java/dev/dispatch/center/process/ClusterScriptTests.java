@@ -1,0 +1,224 @@
+package dev.dispatch.center.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Slow starts of a copy of {@code bin/cluster} with a short limit. A center is a shell script, and the test answers at its port. */
+class ClusterScriptTests {
+    private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol");
+
+    private final List<HttpServer> servers = new ArrayList<>();
+    private final List<Process> scripts = new ArrayList<>();
+    private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    private final Set<String> loading = ConcurrentHashMap.newKeySet();
+
+    @TempDir
+    private Path project;
+
+    @BeforeEach
+    void copyScripts() throws IOException {
+        for (String city : CITIES) {
+            HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server.createContext("/", exchange -> answer(city, exchange));
+            server.start();
+            servers.add(server);
+        }
+        String ports = servers.stream()
+                .map(server -> "" + server.getAddress().getPort())
+                .collect(Collectors.joining(" "));
+        for (String script : List.of("bin/cluster", "bin/center", "bin/common.sh", "bin/pids.sh")) {
+            write(
+                    script,
+                    Files.readString(Path.of(script))
+                            .replace("4900 4901 4902", ports)
+                            .replace("start_limit=180", "start_limit=4"));
+        }
+        write("bin/build", "#!/bin/sh\n");
+        write("target/center/dispatch.jar", "");
+        write("jdk/release", "JAVA_VERSION=\"17\"");
+        write("jdk/bin/java", """
+                #!/usr/bin/env bash
+                while [ -e "$CITY_NAME.slow" ] && [ "$SECONDS" -lt 7 ]; do :; done
+                echo $$ >"$CITY_NAME.new"
+                mv "$CITY_NAME.new" "$CITY_NAME"
+                exec sleep 300
+                """);
+    }
+
+    @AfterEach
+    void stopAll() {
+        for (Process script : scripts) {
+            List<ProcessHandle> children = script.descendants().toList();
+            script.destroyForcibly().onExit().join();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
+        servers.forEach(server -> server.stop(0));
+    }
+
+    @Test
+    void startGoesOnWhileACenterMakesProgress() throws IOException {
+        write("Capitol.slow", "");
+
+        assertThat(outputOfStart()).contains("waiting for Capitol: no answer", "all three are ready");
+    }
+
+    @Test
+    void stalledStartNamesTheChecksAndStopsNoCenter() throws IOException {
+        loading.add("Metropolis");
+        silent.add("Capitol");
+
+        assertThat(outputOfStart())
+                .containsPattern("Metropolis has made no progress .*heroes not loaded yet: disk full")
+                .containsPattern("Capitol has made no progress .*no answer to /api/centers")
+                .contains("only 1 of three are ready");
+        assertThat(CITIES).allMatch(this::isRunning);
+    }
+
+    @Test
+    void stopEndsCentersThatDoNotAnswerYet() throws IOException {
+        silent.add("Capitol");
+        Process script = start("bin/cluster", Map.of());
+        await().until(() -> CITIES.stream().allMatch(this::isRunning));
+
+        stop();
+
+        assertThat(CITIES).noneMatch(this::isRunning);
+        await().until(() -> !script.isAlive());
+    }
+
+    @Test
+    void stopEndsAStartThatStillBuilds() throws IOException {
+        write("bin/build", "#!/bin/sh\nCITY_NAME=build exec jdk/bin/java\n");
+        start("bin/cluster", Map.of());
+        await().until(() -> isRunning("build"));
+
+        stop();
+
+        assertThat(isRunning("build")).isFalse();
+        assertThat(CITIES).noneMatch(this::isRunning);
+    }
+
+    @Test
+    void stopEndsASingleCenterThatStarts() throws IOException {
+        silent.add("Gotham");
+        Process center = start(
+                "bin/center",
+                Map.of(
+                        "CITY_NAME",
+                        "Gotham",
+                        "PORT",
+                        "" + servers.get(0).getAddress().getPort()));
+        await().until(() -> isRunning("Gotham"));
+
+        assertThat(stop()).contains("no center answers any more");
+
+        await().until(() -> !center.isAlive());
+    }
+
+    @Test
+    void stopSparesAProcessThatReusesTheIdOfACenter() throws IOException {
+        Process other = start("jdk/bin/java", Map.of("CITY_NAME", "other"));
+        await().until(() -> isRunning("other"));
+        write(
+                "target/pids/%d.%d".formatted(servers.get(0).getAddress().getPort(), other.pid()),
+                "[an earlier start]\n");
+
+        assertThat(stop()).contains("no center to stop");
+
+        assertThat(other.isAlive()).isTrue();
+    }
+
+    private String outputOfStart() throws IOException {
+        Process script = start("bin/cluster", Map.of());
+        Path log = project.resolve("log");
+        await().until(() -> Files.readString(log).contains("Ctrl-C") || !script.isAlive());
+        return Files.readString(log);
+    }
+
+    private Process start(String script, Map<String, String> settings) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(project.resolve(script).toString())
+                .directory(project.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(project.resolve("log").toFile());
+        builder.environment().keySet().retainAll(Set.of("PATH"));
+        builder.environment().put("JAVA_HOME", project.resolve("jdk").toString());
+        builder.environment().putAll(settings);
+        Process process = builder.start();
+        scripts.add(process);
+        return process;
+    }
+
+    private String stop() {
+        Answer answer = Answer.of(Map.of(), project.resolve("bin/cluster").toString(), "stop");
+        assertThat(answer.status()).as(answer.output()).isZero();
+        return answer.output();
+    }
+
+    private void answer(String city, HttpExchange exchange) throws IOException {
+        try (exchange) {
+            if (silent.contains(city) || !isRunning(city)) {
+                return;
+            }
+            if (exchange.getRequestMethod().equals("DELETE")) {
+                ProcessHandle.of(pid(city)).ifPresent(ProcessHandle::destroy);
+                send(exchange, 202, "{}");
+            } else if (exchange.getRequestURI().getPath().equals("/readyz") && loading.contains(city)) {
+                send(exchange, 503, "{\"details\":{\"heroes\":\"not loaded yet: disk full\"}}");
+            } else {
+                send(
+                        exchange,
+                        200,
+                        CITIES.stream()
+                                .filter(this::isRunning)
+                                .map(each ->
+                                        "{\"id\":\"%s\",\"city\":\"%s\",\"url\":\"\",\"state\":\"ACTIVE\",\"heroes\":0,\"self\":%b}"
+                                                .formatted(each, each, each.equals(city)))
+                                .collect(Collectors.joining(",", "[", "]")));
+            }
+        }
+    }
+
+    private static void send(HttpExchange exchange, int status, String body) throws IOException {
+        exchange.sendResponseHeaders(status, body.length());
+        exchange.getResponseBody().write(body.getBytes(UTF_8));
+    }
+
+    private boolean isRunning(String name) {
+        return Files.exists(project.resolve(name))
+                && ProcessHandle.of(pid(name)).isPresent();
+    }
+
+    private long pid(String name) {
+        try {
+            return Long.parseLong(Files.readString(project.resolve(name)).strip());
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private void write(String name, String content) throws IOException {
+        Path file = project.resolve(name);
+        Files.createDirectories(file.getParent());
+        assertThat(Files.writeString(file, content).toFile().setExecutable(true))
+                .isTrue();
+    }
+}
