@@ -122,6 +122,8 @@ logging:
     com.hazelcast.internal.partition.operation.MigrationOperation: ${logging.hidden:error} # each migration to a center that is still rejoining
     com.hazelcast.internal.partition.operation.MigrationRequestOperation: ${logging.hidden:error} # the same
     com.hazelcast.internal.partition.impl.MigrationManagerImpl: ${logging.hidden:error} # each lost partition; LocalCenter logs one line
+    com.hazelcast.map.impl.operation.MapClearExpiredOperation: ${logging.hidden:error} # expiry meets a migration, and runs again later
+    com.hazelcast.internal.partition.PartitionServiceProxy: ${logging.hidden:error} # a center leaves while BackupSafety asks it
     com.hazelcast.internal.cluster.impl.MembershipManager: ${logging.hidden:error} # a center that left is suspected to be dead
     com.hazelcast.internal.cluster.ClusterService: ${logging.hidden:error} # the oldest center leaves, or a split heals; Membership logs one line
     com.hazelcast.internal.cluster.impl.operations.MergeClustersOp: ${logging.hidden:error} # a split heals

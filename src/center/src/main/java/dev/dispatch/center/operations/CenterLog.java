@@ -28,11 +28,11 @@ record CenterLog(LocalCenter center) {
     @EventListener
     void log(Takeover takeover) {
         log.info(
-                "{} took over {} from {}; their turns continue, at most {} ms late",
+                "{} took over {} from {}; their turns continue {}",
                 takeover.to(),
                 CountFormat.superheroes(takeover.heroes()),
                 takeover.from(),
-                takeover.gapMillis());
+                CountFormat.lateness(takeover.gapMillis()));
     }
 
     @EventListener

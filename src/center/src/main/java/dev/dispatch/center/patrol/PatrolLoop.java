@@ -66,6 +66,7 @@ class PatrolLoop {
             Rosters rosters,
             Kind<?> kind,
             Centers centers,
+            MigrationActivity migrations,
             InstantSource clusterClock,
             CenterProperties properties,
             ApplicationEventPublisher events,
@@ -81,7 +82,7 @@ class PatrolLoop {
         this.beatFailures = failures.of("beat");
         this.sweepFailures = failures.of("sweep");
         this.rosterFailures = failures.of("roster");
-        this.takeovers = new TakeoverAggregator(centers);
+        this.takeovers = new TakeoverAggregator(centers, migrations);
     }
 
     /** Sends one beat to the due rosters and to those that are new on this center. Does not block. */

@@ -7,6 +7,7 @@ import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.roster.Placement;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,19 @@ final class TakeoverAggregator {
         }
     }
 
+    private record Cause(UUID from, Placement.Reason reason) {}
+
     private final Centers centers;
+    private final MigrationActivity migrations;
+
+    /** Recent arrivals. Their reason is still open, because the announcement of a shutdown or drain can come after the first roster. */
     private final Map<UUID, Arrival> arrivals = new HashMap<>();
 
-    TakeoverAggregator(Centers centers) {
+    private final Map<Cause, Arrival> inProgress = new HashMap<>();
+
+    TakeoverAggregator(Centers centers, MigrationActivity migrations) {
         this.centers = centers;
+        this.migrations = migrations;
     }
 
     /** Adds the workers of a roster if {@code report} is of its first beat here. */
@@ -38,23 +47,34 @@ final class TakeoverAggregator {
         }
     }
 
-    /** Removes and returns the takeovers that have not grown since {@code quietSince}, in epoch milliseconds. */
+    /**
+     * Removes and returns the takeovers that have not grown since {@code quietSince}, in epoch milliseconds. A takeover from a present
+     * center also waits for the end of the migrations, because seconds can pass between two rosters on a busy machine.
+     */
     synchronized List<Takeover> takeCompleted(long quietSince) {
-        List<Takeover> completed = new ArrayList<>();
         MembershipView members = centers.instances().membershipView();
-        arrivals.entrySet().removeIf(entry -> {
-            Arrival arrival = entry.getValue();
-            if (arrival.lastAt() > quietSince) {
-                return false;
+        Map.copyOf(arrivals).forEach((from, arrival) -> {
+            if (arrival.lastAt() <= quietSince) {
+                arrivals.remove(from);
+                inProgress.merge(new Cause(from, members.whyMovedFrom(from)), arrival, Arrival::plus);
             }
-            return completed.add(new Takeover(
-                    Instant.ofEpochMilli(arrival.lastAt()),
-                    arrival.from(),
-                    centers.self().city(),
-                    arrival.heroes(),
-                    arrival.gapMillis(),
-                    members.whyMovedFrom(entry.getKey())));
         });
+        List<Takeover> completed = new ArrayList<>();
+        Map.copyOf(inProgress).forEach((cause, arrival) -> {
+            boolean mayGrow = arrivals.containsKey(cause.from())
+                    || (members.present().contains(cause.from()) && migrations.wasActiveAfter(quietSince));
+            if (!mayGrow) {
+                inProgress.remove(cause);
+                completed.add(new Takeover(
+                        Instant.ofEpochMilli(arrival.lastAt()),
+                        arrival.from(),
+                        centers.self().city(),
+                        arrival.heroes(),
+                        arrival.gapMillis(),
+                        cause.reason()));
+            }
+        });
+        completed.sort(Comparator.comparing(Takeover::at));
         return completed;
     }
 }

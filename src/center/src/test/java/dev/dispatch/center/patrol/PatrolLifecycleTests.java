@@ -97,6 +97,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
                     gotham.bean(Rosters.class),
                     gotham.bean(TurnRules.class),
                     gotham.centers(),
+                    gotham.bean(MigrationActivity.class),
                     cluster.clock(),
                     gotham.bean(CenterProperties.class),
                     events,
