@@ -13,6 +13,7 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
+import java.net.Inet6Address;
 import java.time.Duration;
 import java.time.Instant;
 import org.slf4j.Logger;
@@ -205,8 +206,12 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             log.warn("{} lost its address {}; it is not ready until the address is back", self.city(), self.address());
         }
         if (checksWithoutAddress > patience && choosesAddress && hadOthers) {
+            boolean isIpv6 =
+                    hazelcast.getCluster().getLocalMember().getAddress().isIPv6();
             MemberConfig.addressTowards(
                             hazelcast.getConfig().getAdvancedNetworkConfig().getJoin())
+                    // Otherwise a dual-stack machine would move to IPv6 while IPv4 is away
+                    .filter(other -> !other.isLinkLocalAddress() && (other instanceof Inet6Address) == isIpv6)
                     // Resolving the names of the others can take so long that the address is back
                     .filter(other -> running && !other.isLoopbackAddress() && !self.hasAddress())
                     .ifPresent(other -> end("lost its address %s and needs a new start to use %s"

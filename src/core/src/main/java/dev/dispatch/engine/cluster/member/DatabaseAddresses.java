@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Where to search for other members with the discovery {@code database}, and where to listen. Thread-safe. */
 final class DatabaseAddresses extends TcpIpConfig {
@@ -30,19 +31,26 @@ final class DatabaseAddresses extends TcpIpConfig {
     /**
      * The address of this machine that leads to the database. A database on loopback is either that of a developer, or a proxy beside one
      * of several instances. The first of these instances has no row to learn from, so a container counts as a sign of others, too.
+     * A link-local address is the last resort.
      */
     InetAddress ownAddress(boolean inContainer, Function<List<String>, Optional<InetAddress>> addressTowards) {
         List<String> servers = directory.databaseHosts();
-        List<List<String>> targets = directory.hasOtherHosts() || (inContainer && !servers.isEmpty())
-                ? List.of(
-                        servers,
-                        getMembers().stream().map(MemberAddresses::host).toList(),
-                        List.of(MemberConfig.ELSEWHERE))
-                : List.of(servers);
-        return targets.stream()
-                .flatMap(hosts -> addressTowards.apply(hosts).stream())
+        Optional<InetAddress> towardsDatabase =
+                addressTowards.apply(servers).filter(address -> !address.isLoopbackAddress());
+        if (towardsDatabase.isPresent() && !towardsDatabase.get().isLinkLocalAddress()) {
+            return towardsDatabase.get();
+        }
+        boolean expectsOtherHosts =
+                towardsDatabase.isPresent() || directory.hasOtherHosts() || (inContainer && !servers.isEmpty());
+        if (!expectsOtherHosts) {
+            return InetAddress.getLoopbackAddress();
+        }
+        Stream<List<String>> targets = Stream.concat(
+                Stream.of(getMembers().stream().map(MemberAddresses::host).toList()),
+                MemberConfig.ELSEWHERE.stream().map(List::of));
+        return Stream.concat(towardsDatabase.stream(), targets.flatMap(hosts -> addressTowards.apply(hosts).stream()))
                 .filter(address -> !address.isLoopbackAddress())
-                .findFirst()
+                .min(MemberConfig.WIDEST_SCOPE_FIRST)
                 .orElse(InetAddress.getLoopbackAddress());
     }
 

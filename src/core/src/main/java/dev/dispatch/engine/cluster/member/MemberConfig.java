@@ -56,8 +56,15 @@ public final class MemberConfig {
 
     private static final int PARTITIONS = 53;
 
-    /** An address that belongs to nobody (RFC 5737), so its route is the default route. */
-    static final String ELSEWHERE = "192.0.2.1";
+    /** Addresses that belong to nobody (RFC 5737, RFC 3849), so their routes are the default routes. */
+    static final List<String> ELSEWHERE = List.of("192.0.2.1", "2001:db8::1");
+
+    /**
+     * Orders addresses by how far they reach. A link-local address ends at the next router: on EKS with IPv6, each pod has one for
+     * outgoing IPv4 connections, which other nodes cannot reach.
+     */
+    static final Comparator<InetAddress> WIDEST_SCOPE_FIRST =
+            Comparator.comparing(InetAddress::isLoopbackAddress).thenComparing(InetAddress::isLinkLocalAddress);
 
     private MemberConfig() {}
 
@@ -197,12 +204,12 @@ public final class MemberConfig {
                 : join.getTcpIpConfig().getMembers().stream()
                         .map(MemberAddresses::host)
                         .toList();
-        return addressTowards(others).or(() -> addressTowards(List.of(ELSEWHERE)));
+        return addressTowards(others).or(() -> addressTowards(ELSEWHERE));
     }
 
     /**
-     * An address of this machine that is among the others, or else the source address of the route to the first of them that has one. Loopback
-     * only if there is no other: the name of a machine can stand for 127.0.1.1.
+     * An address of this machine that is among the others, or else the source address of the route to the first of them that has one. Link-local
+     * or loopback only if there is no other: the name of a machine can stand for 127.0.1.1.
      */
     static Optional<InetAddress> addressTowards(List<String> others) {
         Map<InetAddress, InetAddress> sources = new LinkedHashMap<>();
@@ -219,7 +226,7 @@ public final class MemberConfig {
         Stream<InetAddress> own = sources.keySet().stream().filter(address -> address.equals(sources.get(address)));
         return Stream.concat(own, sources.values().stream())
                 .filter(address -> !address.isAnyLocalAddress())
-                .min(Comparator.comparing(InetAddress::isLoopbackAddress));
+                .min(WIDEST_SCOPE_FIRST);
     }
 
     /** Hazelcast sends exceptions with Java serialization; Dispatch uses only Compact. */
