@@ -2,6 +2,8 @@ package dev.dispatch.engine.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.Security;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.Test;
 
 class PasswordKeyTests {
@@ -20,6 +22,18 @@ class PasswordKeyTests {
                 .isNotEqualTo(KEY.derive("seal"))
                 .isNotEqualTo(new PasswordKey("correct horse batterz", "dispatch").derive("login"))
                 .isNotEqualTo(new PasswordKey("correct horse battery", "another").derive("login"));
+    }
+
+    @Test
+    void bouncyCastleDerivesTheSameValue() {
+        String expected = new PasswordKey("zwölf Boxkämpfer €", "dispatch").derive("tls");
+        Security.insertProviderAt(new BouncyCastleProvider(), 1);
+        try {
+            assertThat(new PasswordKey("zwölf Boxkämpfer €", "dispatch").derive("tls"))
+                    .isEqualTo(expected);
+        } finally {
+            Security.removeProvider(BouncyCastleProvider.PROVIDER_NAME);
+        }
     }
 
     @Test

@@ -9,19 +9,26 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.security.spec.NamedParameterSpec;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslStoreBundle;
 
 /** Turns the secret of a cluster into an Ed25519 key and a self-signed certificate, which are the same at all members. */
 final class ClusterCertificate {
+    static final String ALIAS = "member";
+
     private static final String ALGORITHM = "Ed25519";
     private static final int SECRET_BYTES = 32;
 
@@ -40,6 +47,23 @@ final class ClusterCertificate {
 
     private ClusterCertificate() {}
 
+    /** The context of {@link #bundle}, which works with any order of security providers. */
+    static SSLContext context(byte[] secret) {
+        SslBundle bundle = bundle(secret);
+        SSLContext context = bundle.createSslContext();
+        KeyStore store = Objects.requireNonNull(bundle.getStores().getKeyStore());
+        try {
+            if (context.getProvider().getName().equals("SunJSSE")) {
+                KeyManager keys = new EdDsaKeys(
+                        (PrivateKey) store.getKey(ALIAS, new char[0]), (X509Certificate) store.getCertificate(ALIAS));
+                context.init(new KeyManager[] {keys}, bundle.getManagers().getTrustManagers(), null);
+            }
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw unsupported(e);
+        }
+    }
+
     /** A bundle that presents the certificate, and trusts no other. */
     static SslBundle bundle(byte[] secret) {
         if (secret.length != SECRET_BYTES) {
@@ -52,12 +76,16 @@ final class ClusterCertificate {
             // Only in memory, where the slow encryption of PKCS12 would protect nothing
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);
-            store.setKeyEntry("member", keys.getPrivate(), new char[0], new Certificate[] {certificate});
+            store.setKeyEntry(ALIAS, keys.getPrivate(), new char[0], new Certificate[] {certificate});
             return SslBundle.of(SslStoreBundle.of(store, "", store), SslBundleKey.of(""));
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException(
-                    "This JVM cannot make an Ed25519 certificate; set dispatch.cluster.ssl-bundle", e);
+            throw unsupported(e);
         }
+    }
+
+    private static IllegalStateException unsupported(Exception cause) {
+        return new IllegalStateException(
+                "This JVM cannot make an Ed25519 certificate; set dispatch.cluster.ssl-bundle", cause);
     }
 
     /** The private key is the secret. The JDK computes a public key only while it generates a pair. */

@@ -20,14 +20,19 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
  * Finds out what listens at an address. Only {@link Answer#MEMBER} is authenticated, so other answers may stop a start, but never a running
@@ -93,6 +98,14 @@ record Greeting(Node node, @Nullable MemberTls tls) {
         if (answer != Answer.OTHER_TLS && answer != Answer.NO_TLS) {
             return null;
         }
+        IOException failure = tls != null && answer == Answer.OTHER_TLS ? handshakeFailure(tls, address) : null;
+        if (failure != null && !isDistrust(failure)) {
+            return new StartRefusedException(Terms.of(
+                            "The TLS handshake with the instance at %s failed: %s; check the certificates, security providers and TLS settings of both JVMs")
+                    .formatted(
+                            address,
+                            NestedExceptionUtils.getMostSpecificCause(failure).getMessage()));
+        }
         String difference = tls != null && answer == Answer.OTHER_TLS
                 ? "The TLS key differs from that of the instance at %s; all instances of a cluster must "
                         + tls.requirement()
@@ -101,6 +114,34 @@ record Greeting(Node node, @Nullable MemberTls tls) {
         return new StartRefusedException(
                 Terms.of(difference + ". To change it, stop all instances first (on Kubernetes, use Recreate once)")
                         .formatted(address));
+    }
+
+    /** Repeats a handshake to learn why it fails. Null if this side completes it. */
+    private @Nullable IOException handshakeFailure(MemberTls own, Address address) {
+        try (Socket socket = new Socket()) {
+            connect(socket, address);
+            own.secure(socket).startHandshake();
+            return null;
+        } catch (IOException e) {
+            return e;
+        }
+    }
+
+    /** Whether one side does not know the key of the other. If that is the other side, it can reset the connection. */
+    private static boolean isDistrust(IOException failure) {
+        Throwable root = NestedExceptionUtils.getMostSpecificCause(failure);
+        if (root instanceof CertificateExpiredException || root instanceof CertificateNotYetValidException) {
+            return false;
+        }
+        return root instanceof SocketException || failure.getCause() instanceof CertificateException;
+    }
+
+    private void connect(Socket socket, Address address) throws IOException {
+        socket.setSoTimeout(ANSWER_MILLIS);
+        socket.setTcpNoDelay(true);
+        socket.connect(
+                new InetSocketAddress(address.getInetAddress(), address.getPort()),
+                node.getClusterService().isJoined() ? CONNECT_MILLIS : FIRST_CONNECT_MILLIS);
     }
 
     /**
@@ -118,12 +159,8 @@ record Greeting(Node node, @Nullable MemberTls tls) {
     private Answer call(Address address, Dialogue dialogue) {
         Answer failure = Answer.NOBODY;
         try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(address.getInetAddress(), address.getPort()),
-                    node.getClusterService().isJoined() ? CONNECT_MILLIS : FIRST_CONNECT_MILLIS);
+            connect(socket, address);
             failure = Answer.SILENCE;
-            socket.setSoTimeout(ANSWER_MILLIS);
-            socket.setTcpNoDelay(true);
             return dialogue.hold(socket);
         } catch (IOException e) {
             return failure;

@@ -35,7 +35,7 @@ public final class MemberTls {
      * @param source where the secret comes from, for messages
      */
     public static MemberTls ofSecret(byte[] secret, String source) {
-        return new MemberTls(ClusterCertificate.bundle(secret).createSslContext(), "have the same " + source);
+        return new MemberTls(ClusterCertificate.context(secret), "have the same " + source);
     }
 
     /** Uses an SSL bundle of the application. New connections follow when it is reloaded. */
