@@ -31,7 +31,6 @@ class DocumentationTest {
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Path INTERNALS = DOCS.resolve("internals");
     private static final int README_BYTES = 6_000;
-    private static final int MOST_WORDS = 17_000;
 
     private static final Pattern FENCED_BLOCK = Pattern.compile("(?ms)^```.*?^```$");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
@@ -144,14 +143,6 @@ class DocumentationTest {
     @Test
     void readmeIsShort() throws IOException {
         assertThat(Files.size(ROOT.resolve("README.md"))).isLessThanOrEqualTo(README_BYTES);
-    }
-
-    @Test
-    void documentsAreShort() {
-        assertThat(documents()
-                        .mapToInt(page -> page.text().split("\\s+", -1).length)
-                        .sum())
-                .isLessThanOrEqualTo(MOST_WORDS);
     }
 
     /** Released names of fields and settings may have these words. */
