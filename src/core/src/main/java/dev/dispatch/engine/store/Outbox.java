@@ -166,14 +166,33 @@ public final class Outbox {
      * name overtakes another.
      */
     static List<Committed> first(Database store, Set<RosterId> rosters, long after, int limit) {
+        return store.query(jdbc -> select(store.dialect(), jdbc, rosters, after, limit));
+    }
+
+    /**
+     * The same after a full page, for three more round trips. If a vacuum has found only empty pages, PostgreSQL expects one row in a table of
+     * any size, and would sort the whole backlog for each page.
+     */
+    static List<Committed> firstOfMany(Database store, Set<RosterId> rosters, long after, int limit) {
+        if (store.dialect() != Dialect.POSTGRESQL) {
+            return first(store, rosters, after, limit);
+        }
+        return store.read(jdbc -> {
+            jdbc.execute("SET LOCAL enable_sort = off; SET LOCAL idle_in_transaction_session_timeout = '30s'");
+            return select(store.dialect(), jdbc, rosters, after, limit);
+        });
+    }
+
+    private static List<Committed> select(
+            Dialect dialect, JdbcTemplate jdbc, Set<RosterId> rosters, long after, int limit) {
         String select = SELECT + (after == OutboxCursor.START ? "" : AFTER) + " ORDER BY o.id%2$s";
-        return store.query(jdbc -> JdbcClient.create(committedOnly(store.dialect(), jdbc))
-                .sql(select.formatted(store.dialect().limit(1), store.dialect().limit(limit)))
+        return JdbcClient.create(committedOnly(dialect, jdbc))
+                .sql(select.formatted(dialect.limit(1), dialect.limit(limit)))
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
                 .param("after", after)
                 .query((row, index) -> read(row))
-                .list());
+                .list();
     }
 
     /** A pool may be set to read uncommitted rows. PostgreSQL and SQLite never show them. */
@@ -218,10 +237,11 @@ public final class Outbox {
     /** One by one: for a list of ids, MySQL may scan the table, and wait for the rows of open transactions. */
     static void delete(JdbcTemplate jdbc, Stream<Receipt> rows) {
         List<Object[]> keys = rows.sorted(Comparator.comparingLong(Receipt::id))
-                .map(row -> new Object[] {row.id(), row.createdAt()})
+                .map(row -> new Object[] {row.id(), row.createdAt(), row.name()})
                 .toList();
         if (!keys.isEmpty()) {
-            jdbc.batchUpdate("DELETE FROM dispatch_outbox WHERE id = ? AND created_at = ?", keys);
+            // With outdated statistics, PostgreSQL may look for the id in the index of names
+            jdbc.batchUpdate("DELETE FROM dispatch_outbox WHERE id = ? AND created_at = ? AND name = ?", keys);
         }
     }
 }

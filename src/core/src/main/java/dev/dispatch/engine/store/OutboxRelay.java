@@ -78,6 +78,7 @@ public final class OutboxRelay {
 
     private long polledAt;
     private boolean hasRest;
+    private boolean isPageFull;
 
     /** {@code kinds} may grow later. */
     public OutboxRelay(Database database, Map<String, Kind> kinds, InstantSource clock) {
@@ -105,8 +106,8 @@ public final class OutboxRelay {
         // After a merge, the rest of a page would reach the copy of another side, which lacks the rows before
         Predicate<RosterId> mayChange = id -> kind(id).isWritable() && kind(id).term() == termOf(id, terms);
         writable.removeIf(id -> !terms.containsKey(id.kind()) || !mayChange.test(id));
-        List<Outbox.Committed> page =
-                writable.isEmpty() ? List.of() : Outbox.first(database, writable, cursor.after(), PAGE);
+        List<Outbox.Committed> page = writable.isEmpty() ? List.of() : read(writable);
+        isPageFull = page.size() == PAGE;
         Map<Name, Queue<Outbox.Committed>> rows = new LinkedHashMap<>();
         page.forEach(
                 row -> rows.computeIfAbsent(new Name(row.roster(), row.worker().name()), name -> new ArrayDeque<>())
@@ -116,13 +117,19 @@ public final class OutboxRelay {
             rows.keySet().removeIf(name -> !writable.contains(name.roster()) || !mayChange.test(name.roster()));
             applied += applyFirst(rows, loaded, terms);
         }
-        if (page.size() == PAGE) {
+        if (isPageFull) {
             cursor.advance(page.get(PAGE - 1).receipt().id(), applied, PAGE - applied);
             return 0;
         }
         hasRest = applied < page.size() || cursor.after() != OutboxCursor.START;
         cursor.rewind();
         return applied > 0 ? SAVE_MILLIS : hasRest ? RETRY_MILLIS : POLL_MILLIS;
+    }
+
+    private List<Outbox.Committed> read(Set<RosterId> rosters) {
+        return isPageFull
+                ? Outbox.firstOfMany(database, rosters, cursor.after(), PAGE)
+                : Outbox.first(database, rosters, cursor.after(), PAGE);
     }
 
     /** Applies and removes the first row of each name, and returns how many are applied. If a row must wait, it removes all rows of its name. */

@@ -16,6 +16,7 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,5 +56,18 @@ class OutboxRelayTests {
         }
 
         assertThat(roster.extras().receipts()).hasSize(applied);
+    }
+
+    @Test
+    void cursorPassesWaitingRowsAndReturnsAfterAsManyOthers() {
+        OutboxCursor cursor = new OutboxCursor();
+
+        cursor.advance(500, 0, 500);
+        cursor.advance(1_000, 0, 500);
+        cursor.advance(1_500, 500, 0);
+        assertThat(cursor.after()).isEqualTo(1_500);
+
+        cursor.advance(2_000, 500, 0);
+        assertThat(cursor.after()).isEqualTo(OutboxCursor.START);
     }
 }

@@ -80,6 +80,9 @@ class ReadReplicaTests {
         assertThat(Outbox.first(table, Set.of(ITEMS), OutboxCursor.START, 9))
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
+        assertThat(Outbox.firstOfMany(table, Set.of(ITEMS), OutboxCursor.START, 9))
+                .map(each -> each.worker().name())
+                .containsExactly("Waiting");
         assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();
     }
 
