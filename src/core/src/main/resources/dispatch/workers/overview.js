@@ -31,7 +31,8 @@ export function showInstances({ centers, others, store }, refresh) {
       write($(selector, row).lastChild, note ?? "");
     };
     const { id, host, address, city, self, state, share, version, dispatchVersion, mayAct, trouble } = instance;
-    cell("th", host, null, [address, city, self && "this instance"].filter(Boolean).join(" · "));
+    const name = city ?? host;
+    cell("th", name, null, [!name.startsWith(host) && host, address, self && "this instance"].filter(Boolean).join(" · "));
     cell(".condition", ...condition(instance));
     cell(".version", version ?? "–", null, dispatchVersion && `Dispatch ${dispatchVersion}`);
     cell(".store", ...saving(instance.store));
@@ -43,11 +44,11 @@ export function showInstances({ centers, others, store }, refresh) {
     const [verb, doing] = state === "ACTIVE" ? ["Drain", "Draining"] : ["Resume", "Resuming"];
     const button = $("button", row);
     write(button, verb);
-    button.ariaLabel = `${verb} ${host}`;
+    button.ariaLabel = `${verb} ${name}`;
     button.hidden = !id || state === "LEAVING" || (centers.length === 1 && verb === "Drain");
     // The second click of a double click could undo the first
     button.onclick = ({ detail }) => detail > 1 ? undefined : post(`centers/${id}/${verb.toLowerCase()}`, {}).then(
-      () => report(`${doing} ${host}.`, "success"),
+      () => report(`${doing} ${name}.`, "success"),
       (problem) => report(problem.message, "failure"),
     ).finally(refresh);
   });

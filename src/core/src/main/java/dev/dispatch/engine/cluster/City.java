@@ -2,7 +2,7 @@ package dev.dispatch.engine.cluster;
 
 import java.util.List;
 
-/** The names of instances that are started without one. */
+/** The names of centers that are started without one. */
 public final class City {
 
     public static final List<String> ALL = List.of(("Gotham, Metropolis, Capitol, Star City, Central City, "

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -64,7 +65,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         }
     }
 
-    /** Claims the configured city, or the first free one; refuses the start if a live instance has it, or none is free. */
+    /** Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is free. */
     String claim() {
         ProcessShutdown.requireNone();
         // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
@@ -76,12 +77,24 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
             requireFree(city, claim(city));
             return city;
         }
-        return City.ALL.stream()
+        return defaultNames()
                 .filter(each -> claim(each) == null)
                 .findFirst()
                 .orElseThrow(() ->
                         new StartRefusedException(Terms.of("All %d cities are taken; set dispatch.city to another name")
                                 .formatted(City.ALL.size())));
+    }
+
+    /** The instance of an application is named after its host and port. A center tells no host, and takes a city. */
+    private Stream<String> defaultNames() {
+        Member self = hazelcast.getCluster().getLocalMember();
+        String host = self.getAttribute(MemberConfig.HOST);
+        if (host == null) {
+            return City.ALL.stream();
+        }
+        String name = host + ":" + self.getAddress().getPort();
+        // Two machines can have the same host name
+        return Stream.iterate(1, number -> number + 1).map(number -> number == 1 ? name : name + "-" + number);
     }
 
     /**

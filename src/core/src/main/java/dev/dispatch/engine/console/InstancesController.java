@@ -31,7 +31,7 @@ record InstancesController(Supplier<Instances> instances, Supplier<Overview> ove
                 .orElseThrow(() -> new ResponseStatusException(NOT_FOUND, "There is no instance " + id));
         boolean drains = request.pathVariable("action").equals("drain");
         instances.get().setDrained(instance, drains);
-        Audit.log(request, (drains ? "drained " : "resumed ") + instances.get().hostOf(instance.city()));
+        Audit.log(request, (drains ? "drained " : "resumed ") + instance.city());
         return ServerResponse.accepted().build();
     }
 }

@@ -11,7 +11,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The settings of the engine.
  *
- * @param city the name of this instance; by default the first city that no live instance has
+ * @param city the name of this instance; by default its host and port, such as shop-7d9f:5701
  * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that leads to the database
  * @param password must be the same for all instances of a cluster; empty is unset
  */

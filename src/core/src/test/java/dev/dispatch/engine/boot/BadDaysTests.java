@@ -139,7 +139,10 @@ class BadDaysTests {
         try {
             await().until(() -> IntStream.range(0, 100).allMatch(i -> {
                 jobs.enlist("quick " + i, "works");
-                return jobs.find("quick " + i).orElseThrow().center().equals("Metropolis");
+                return jobs.find("quick " + i)
+                        .orElseThrow()
+                        .center()
+                        .equals(centers.all().get(1).city());
             }));
             await().during(Duration.ofSeconds(2)).until(() -> centers.self().state() == Instance.State.DRAINING);
         } finally {

@@ -47,6 +47,7 @@ class InstancesApiTests {
         Path build = Files.writeString(folder.resolve("build-info.properties"), "build.version=2.0");
         first = start(
                 "--dispatch.web.local=true",
+                "--dispatch.city=Gotham",
                 "--spring.application.version=1.0",
                 "--spring.info.build.location=" + build.toUri());
         second = start(
@@ -86,7 +87,7 @@ class InstancesApiTests {
                 assertThat(mvc.get().uri(CENTERS)).bodyJson().isLenientlyEqualTo("""
                 {"centers": [
                   {"city": "Gotham", "self": true, "version": "1.0", "answers": true, "mayAct": true},
-                  {"city": "Metropolis", "self": false, "state": "ACTIVE", "version": "2.0", "host": "%s", "address": "127.0.0.1:%s",
+                  {"city": "%1$s", "self": false, "state": "ACTIVE", "version": "2.0", "host": "%s", "address": "127.0.0.1:%s",
                    "answers": true, "mayAct": true, "trouble": null,
                    "store": {"safe": true, "unsaved": 0, "lagMillis": 0, "rejected": 0, "failure": null}}],
                  "warning": null, "others": []}""".formatted(host, port)));
@@ -97,7 +98,7 @@ class InstancesApiTests {
         assertThat(Instant.parse(get().at("/centers/1/startedAt").stringValue()))
                 .isBetween(start, Instant.now());
         Instances own = first.getBean(WorkerEngine.class).instances();
-        assertThat(own.hostOf("Metropolis")).isEqualTo(other.host()).isEqualTo(host);
+        assertThat(own.hostOf(other.self().city())).isEqualTo(other.host()).isEqualTo(host);
         assertThat(own.hostOf("Atlantis")).isEqualTo("Atlantis");
     }
 
@@ -116,7 +117,7 @@ class InstancesApiTests {
         try {
             assertThat(mvc.get().uri(CENTERS)).bodyJson().isLenientlyEqualTo("""
                     {"centers": [{"city": "Gotham", "answers": true},
-                                 {"city": "Metropolis", "version": "2.0", "answers": false, "mayAct": null, "store": null}]}""");
+                                 {"version": "2.0", "answers": false, "mayAct": null, "store": null}]}""");
         } finally {
             thaw.release();
         }

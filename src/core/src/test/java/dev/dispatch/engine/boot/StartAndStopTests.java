@@ -14,6 +14,7 @@ import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
@@ -141,6 +142,10 @@ class StartAndStopTests {
         return instance;
     }
 
+    private static String nameAt(int port) {
+        return HostName.local() + ":" + port;
+    }
+
     private static Workers<String> jobs(ConfigurableApplicationContext instance) {
         return DeviceApplication.workers(instance, "jobs");
     }
@@ -169,7 +174,7 @@ class StartAndStopTests {
                             assertThat(jobs(instance).enlist("New", "")).isTrue();
                             int before = TURNS.size();
                             await().until(() -> TURNS.size() > before + 400);
-                            assertThat(jobs.stream().map(Status::center)).containsOnly("Gotham", "Metropolis");
+                            assertThat(jobs.stream().map(Status::center)).containsOnly(nameAt(port), nameAt(port + 1));
                             throw new IllegalStateException("The runner fails");
                         },
                         OFTEN,
@@ -189,7 +194,7 @@ class StartAndStopTests {
         start(
                 instance -> {
                     await().until(() ->
-                            jobs(old).stream().anyMatch(job -> job.center().equals("Metropolis"))
+                            jobs(old).stream().anyMatch(job -> job.center().equals(nameAt(port + 1)))
                                     && member(old).getPartitionService().isClusterSafe());
                     member(old).getLifecycleService().terminate();
                     assertThat(jobs(instance).stream()).hasSize(100);
@@ -223,7 +228,7 @@ class StartAndStopTests {
         CompletableFuture<Void> stop = stopDuringAReport(old);
 
         ConfigurableApplicationContext heir = start("--instance=new");
-        await().until(() -> jobs(heir).stream().allMatch(job -> job.center().equals("Metropolis")));
+        await().until(() -> jobs(heir).stream().allMatch(job -> job.center().equals(nameAt(port + 1))));
         jobs(heir).stream().forEach(job -> jobs(heir).run(job.name()));
         await().until(() -> TURNS.stream().filter("new"::equals).count() == 100);
         assertThat(stop).isNotDone();
@@ -324,7 +329,7 @@ class StartAndStopTests {
         return DeviceApplication.workers(instance, "reports");
     }
 
-    private static HazelcastInstance member(ConfigurableApplicationContext instance) {
+    static HazelcastInstance member(ConfigurableApplicationContext instance) {
         Object context = ReflectionTestUtils.getField(instance.getBean(WorkerEngine.class), "context");
         return ((ApplicationContext) Objects.requireNonNull(context)).getBean(HazelcastInstance.class);
     }

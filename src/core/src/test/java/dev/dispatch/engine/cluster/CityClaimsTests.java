@@ -14,6 +14,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.cluster.impl.ClusterDataSerializerHook;
 import dev.dispatch.engine.cluster.CityClaims.Claim;
 import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.TestSettings;
@@ -111,6 +112,25 @@ class CityClaimsTests {
         claims.renew(application);
 
         assertThat(application.city()).isEqualTo("Metropolis");
+    }
+
+    @Test
+    void applicationIsNamedAfterItsHostAndPortAlsoIfAllCitiesAreTaken() {
+        Config config = config();
+        config.getMemberAttributeConfig().setAttribute(MemberConfig.HOST, "shop-7d9f");
+        HazelcastInstance member = factory.newHazelcastInstance(config);
+        Claim other = claimOfNewMember();
+        City.ALL.forEach(city -> member.getMap(CityClaims.MAP).set(city, other));
+        String name =
+                "shop-7d9f:" + member.getCluster().getLocalMember().getAddress().getPort();
+
+        assertThat(claims(member).claim()).isEqualTo(name);
+        assertThat(claims(member, "dispatch.city=blue").claim()).isEqualTo("blue");
+
+        member.getMap(CityClaims.MAP).set(name, other);
+        assertThat(claims(member).claim())
+                .as("on a second machine with that host name")
+                .isEqualTo(name + "-2");
     }
 
     private Claim claimOfNewMember() {
