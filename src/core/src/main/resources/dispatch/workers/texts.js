@@ -2,7 +2,7 @@
 import { now } from "./api.js";
 
 /** A worker is late or stuck only after this margin, which a busy instance can need. */
-const MARGIN_MILLIS = 5_000;
+export const MARGIN_MILLIS = 5_000;
 const UNITS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1_000]];
 
 export const number = (value) => value.toLocaleString("en");

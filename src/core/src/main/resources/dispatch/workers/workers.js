@@ -4,6 +4,7 @@ import { $, reconcile, write } from "./dom.js";
 import { kindPage } from "./kind.js";
 import { showInstances, showKinds } from "./overview.js";
 import { number } from "./texts.js";
+import { showWaiting } from "./waiting.js";
 import { workerPage } from "./worker.js";
 
 const REFRESH_MILLIS = 2_000;
@@ -28,7 +29,7 @@ async function load() {
   const find = () => kinds?.find((each) => each.name === kindName);
   const wasMissing = kinds && kindName && !find();
   // The page of a worker shows no counts, and a search that is being typed needs no new ones
-  if (!workerName || !find()) kinds = await get("workers", REFRESH_MILLIS / 2);
+  if (!workerName || !find() || find().missingAt.length) kinds = await get("workers", REFRESH_MILLIS / 2);
   if (!kindName) return () => showKinds(kinds);
   const kind = find();
   if (kind && wasMissing) write($("#missing"), ""); // an instance of the former version has answered before
@@ -44,6 +45,7 @@ async function refresh() {
     const show = await load();
     if (request !== latest) return;
     showNavigation();
+    showWaiting(kinds, kindName);
     showConnection("live", "Live", "");
     answeredAt = new Date();
     show();

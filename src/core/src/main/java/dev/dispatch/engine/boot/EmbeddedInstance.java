@@ -52,6 +52,7 @@ class EmbeddedInstance {
                     .setSize(STACK_TRACES_PER_PARTITION);
             config.addMapConfig(stackTraces);
             CompactType.register(config, ProtocolTypes.ofWorkers());
+            KindDirectory.configure(config);
         };
     }
 
@@ -69,7 +70,7 @@ class EmbeddedInstance {
         Cluster cluster = hazelcast.getCluster();
         Consumer<Member> check = other -> missingKinds(cluster, other)
                 .forEach(kind -> log.warn(
-                        "The instance at {} has no Worker bean {}; its share of these workers waits until it stops",
+                        "The instance at {} has no Worker bean {}; the turns of its share of these workers wait until it stops or is drained",
                         other.getAddress(),
                         kind));
         return () -> {
@@ -92,12 +93,13 @@ class EmbeddedInstance {
     }
 
     /** The kinds of this instance that another one lacks. */
-    static Stream<String> missingKinds(Cluster cluster, Member other) {
+    private static Stream<String> missingKinds(Cluster cluster, Member other) {
         return kinds(cluster.getLocalMember()).stream()
                 .filter(kind -> !kinds(other).contains(kind));
     }
 
-    private static List<String> kinds(Member member) {
+    /** The kinds whose Worker beans an instance has. */
+    static List<String> kinds(Member member) {
         return member.getAttributes()
                 .getOrDefault(MemberConfig.KINDS, "")
                 .lines()

@@ -4,6 +4,7 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleService;
+import dev.dispatch.engine.boot.KindDirectory.Description;
 import dev.dispatch.engine.cluster.AloneCheck;
 import dev.dispatch.engine.cluster.Drain;
 import dev.dispatch.engine.cluster.Instance;
@@ -19,10 +20,8 @@ import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.WakeStore;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.KindRunner;
@@ -30,17 +29,20 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,6 +108,9 @@ final class WorkerEngine
     /** Empty without kinds, and before the start. */
     private volatile Optional<ClusterWatch> watch = Optional.empty();
 
+    /** Empty without kinds, and before the start. */
+    private volatile Optional<ForeignKinds> foreign = Optional.empty();
+
     private @Nullable ConfigurableListableBeanFactory application;
     private boolean awaitsReadiness;
     private volatile boolean isAdmitted;
@@ -156,9 +161,36 @@ final class WorkerEngine
         return runner.workers();
     }
 
-    /** In the order of their names. */
+    /** The kinds whose beans this instance has, in the order of their names. */
     Map<String, KindRunner<?>> kinds() {
         return kinds;
+    }
+
+    /** The kinds of all instances, in the order of their names. */
+    Map<String, KindRunner<?>> clusterKinds() {
+        Map<String, KindRunner<?>> all = new TreeMap<>(kinds);
+        foreign.stream()
+                .flatMap(ForeignKinds::deployed)
+                .forEach(runner -> all.put(runner.kind().name(), runner));
+        return all;
+    }
+
+    /** The rosters of a kind whose owners lack its bean, each with the name of its owner. */
+    Map<Integer, String> strandedRosters(String kind) {
+        Rosters rosters = Objects.requireNonNull(clients.get(kind)).rosters();
+        return rosters.all().stream()
+                .filter(key -> rosters.owner(key)
+                        .filter(owner -> !EmbeddedInstance.kinds(owner).contains(kind))
+                        .isPresent())
+                .collect(Collectors.toMap(key -> key, rosters::cityOf));
+    }
+
+    private Stream<KindRunner<?>> runners() {
+        return Stream.concat(kinds.values().stream(), foreign.stream().flatMap(ForeignKinds::all));
+    }
+
+    Optional<WorkerStore> store() {
+        return store;
     }
 
     Instances instances() {
@@ -273,7 +305,7 @@ final class WorkerEngine
 
     /** The member has ended, such as after an {@link OutOfMemoryError}. Other instances repeat the turns that run here. */
     private void breakDown() {
-        kinds.values().forEach(kind -> {
+        runners().forEach(kind -> {
             kind.refuse("This instance has left its cluster, and needs a restart; use another one");
             kind.endTurns();
             kind.interruptTurns();
@@ -320,25 +352,34 @@ final class WorkerEngine
                 clusterClock,
                 failures));
         context.getBean(Drain.class).awaitTurns(() -> kinds.values().stream().allMatch(KindRunner::isIdle));
-        Map<String, Rosters> rosters = new HashMap<>();
-        clients.forEach((kind, client) -> rosters.put(kind, client.rosters()));
+        StoredKinds stored = new StoredKinds();
+        kinds.values().forEach(runner -> stored.put(Description.of(runner.kind()), runner.relayed()));
         boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED;
-        Map<String, OutboxRelay.Kind> relayed = new HashMap<>();
-        kinds.forEach((kind, runner) -> relayed.put(kind, runner.relayed()));
-        Map<String, Duration> keepEnded = new HashMap<>();
-        kinds.forEach(
-                (kind, runner) -> keepEnded.put(kind, runner.kind().settings().keepEnded()));
-        store.ifPresent(opened -> {
-            WakeStore.listen(member, opened.relay(relayed));
-            opened.start(rosters, keepEnded, isAwaited);
-        });
-        Cluster cluster = member.getCluster();
-        // Only this instance can hold the workers of a kind that the others lack
-        if (cluster.getMembers().stream()
-                .allMatch(other ->
-                        EmbeddedInstance.missingKinds(cluster, other).findAny().isEmpty())) {
-            context.getBean(Drain.class).defer();
-        }
+        store.ifPresent(opened -> stored.start(opened, member, isAwaited));
+        KindDirectory directory = new KindDirectory(
+                member,
+                instances(),
+                kinds.values().stream()
+                        .map(runner -> Description.of(runner.kind()))
+                        .toList());
+        Function<Description, ForeignKind> starter = description -> {
+            ForeignKind kind = new ForeignKind(description, clock);
+            RosterClient client = clients.computeIfAbsent(
+                    description.name(),
+                    name -> kind.runner.connect(member, instances(), store.isPresent(), properties, failures));
+            // Without turns and calls of the application, a runner needs neither the store nor a pool
+            kind.runner.start(
+                    member, client, watch.orElseThrow(), heap, Optional.empty(), List.of(), clusterClock, failures);
+            return kind;
+        };
+        foreign = watch.map(
+                started -> new ForeignKinds(directory, started, starter, stored, failures.of("foreign-kinds")));
+        foreign.ifPresent(ForeignKinds::start);
+        context.getBean(Drain.class).defer();
+        logStart(member.getCluster(), properties);
+    }
+
+    private void logStart(Cluster cluster, DispatchProperties properties) {
         log.info(
                 "{} runs the workers of {} in the cluster {}, at {}; other instances: {}; store: {}",
                 instances().self().city(),
@@ -414,10 +455,11 @@ final class WorkerEngine
     }
 
     private void stopKinds() {
+        foreign.ifPresent(ForeignKinds::stop);
         // Only now, as turns may change other workers; and before the last save, which must have all that was
         // acknowledged
-        kinds.values().forEach(kind -> kind.refuse("This instance is stopping, and accepts no more calls"));
-        kinds.values().forEach(KindRunner::stop);
+        runners().forEach(kind -> kind.refuse("This instance is stopping, and accepts no more calls"));
+        runners().forEach(KindRunner::stop);
         watch.ifPresent(ClusterWatch::stop);
         store.ifPresent(WorkerStore::stop);
         candidacy.ifPresent(Candidacy::stop);

@@ -2,6 +2,7 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
+import dev.dispatch.engine.console.Kinds;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
 import java.util.Properties;
@@ -49,7 +50,8 @@ class WorkersWebConfiguration {
                 path(settings),
                 access(settings),
                 traceUrl(settings),
-                engine.kinds(),
+                new Kinds(engine::clusterKinds, engine.kinds()::containsKey, engine::strandedRosters),
+                engine::store,
                 engine::instances,
                 engine::overview);
         return RouterFunctions.nest(own.negate(), console.routes());

@@ -110,6 +110,12 @@ record ActionsController(Kinds kinds) {
     ServerResponse edit(ServerRequest request) throws IOException {
         Http.parameters(request);
         KindRunner<?> kind = kinds.of(request);
+        if (!kinds.hasBean().test(kind.kind().name())) {
+            throw new ResponseStatusException(
+                    HttpStatus.UNPROCESSABLE_CONTENT,
+                    "This instance has no Worker bean %s, so it cannot check a state. Edit it at an instance that has the bean"
+                            .formatted(kind.kind().name()));
+        }
         // Indented, and escaped as a string
         JsonNode body = body(
                 request,

@@ -10,11 +10,11 @@ import static org.springframework.web.servlet.function.RequestPredicates.path;
 import dev.dispatch.engine.cluster.DrainRefusedException;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.quorum.Overview;
-import dev.dispatch.engine.turn.KindRunner;
+import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
-import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +44,8 @@ public record ConsoleRoutes(
         String root,
         ConsoleAccess access,
         @Nullable String traceUrl,
-        Map<String, KindRunner<?>> kinds,
+        Kinds kinds,
+        Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         Supplier<Overview> overview) {
     public static final String TRACE_ID = "{traceId}";
@@ -52,10 +53,9 @@ public record ConsoleRoutes(
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     public RouterFunction<ServerResponse> routes() {
-        Kinds all = new Kinds(kinds);
-        KindsController surveys = new KindsController(all);
-        WorkersController workers = new WorkersController(all, instances, traceUrl);
-        ActionsController actions = new ActionsController(all);
+        KindsController surveys = new KindsController(kinds);
+        WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
+        ActionsController actions = new ActionsController(kinds);
         InstancesController members = new InstancesController(instances, overview);
         String api = root + "/api/workers";
         String centers = root + "/api/centers";
@@ -66,6 +66,7 @@ public record ConsoleRoutes(
                 .GET(centers, members::list)
                 .POST(centers + "/{id}/{action:drain|resume}", members::steer)
                 .GET(root + "/api/kinds/{kind}", surveys::find)
+                .GET(root + "/api/outbox", new OutboxController(store)::list)
                 .GET(api, surveys::list)
                 .GET(kind, workers::list)
                 .DELETE(kind, actions::terminateAll)

@@ -4,6 +4,7 @@ import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.KindRunner;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -13,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the finished and terminated workers of a kind. The store has all that the kind keeps. Rosters have the latest, also unsaved ones. */
-record EndedWorkers(KindRunner<?> runner) {
+record EndedWorkers(KindRunner<?> runner, Optional<WorkerStore> store) {
     private static final Comparator<WorkerSnapshot> LATEST_FIRST =
             Comparator.comparingLong(WorkerSnapshot::endedAt).reversed().thenComparing(WorkerSnapshot::name);
 
@@ -22,16 +23,13 @@ record EndedWorkers(KindRunner<?> runner) {
         return inRosters(Set.of(key), name)
                 .filter(ended -> ended.name().equals(name))
                 .findFirst()
-                .or(() -> runner.store()
-                        .flatMap(store -> store.findEnded(runner.kind().name(), key, name, since())));
+                .or(() -> store.flatMap(opened -> opened.findEnded(runner.kind().name(), key, name, since())));
     }
 
     /** The latest first. */
     Roster.Slice page(PageRequest page) {
-        if (runner.store().isPresent()) {
-            return runner.store()
-                    .get()
-                    .listEnded(runner.kind().name(), page.search(), since(), page.page(), page.size());
+        if (store.isPresent()) {
+            return store.get().listEnded(runner.kind().name(), page.search(), since(), page.page(), page.size());
         }
         Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
         List<WorkerSnapshot> all = inRosters(runner.rosters().keys(), page.search())

@@ -6,6 +6,9 @@ import dev.dispatch.engine.turn.KindRunner;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.util.Assert;
@@ -13,11 +16,20 @@ import org.springframework.util.StringUtils;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.function.ServerRequest;
 
-/** Finds the kind and the worker that a request is about. */
-record Kinds(Map<String, KindRunner<?>> all) {
+/**
+ * Finds the kind and the worker that a request is about.
+ *
+ * @param all the kinds of all instances
+ * @param hasBean whether this instance has the Worker bean of a kind
+ * @param stranded the rosters of a kind whose owners lack its bean, each with the name of its owner
+ */
+public record Kinds(
+        Supplier<Map<String, KindRunner<?>>> all,
+        Predicate<String> hasBean,
+        Function<String, Map<Integer, String>> stranded) {
     KindRunner<?> of(ServerRequest request) {
         String kind = request.pathVariable("kind");
-        KindRunner<?> runner = all.get(kind);
+        KindRunner<?> runner = all.get().get(kind);
         if (runner == null) {
             throw new ResponseStatusException(HttpStatus.NOT_FOUND, "There are no workers of the kind '" + kind + "'");
         }

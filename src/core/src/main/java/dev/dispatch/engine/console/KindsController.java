@@ -10,11 +10,18 @@ import dev.dispatch.engine.turn.WorkerSettings;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /** The API of the kinds: their counts, their last hour, and the causes of their failures. */
 record KindsController(Kinds kinds) {
+    /**
+     * A kind with its counts.
+     *
+     * @param missingAt the instances that own a share of the workers, but lack the Worker bean
+     * @param stranded the number of workers at these instances
+     */
     record KindResource(
             String name,
             long workers,
@@ -23,7 +30,9 @@ record KindsController(Kinds kinds) {
             long timeoutMillis,
             long running,
             long overdue,
-            long keepEndedMillis) {}
+            long keepEndedMillis,
+            List<String> missingAt,
+            long stranded) {}
 
     record SurveyResource(List<Activity.Minute> minutes, List<Cause> causes) {
         record Cause(String cause, long workers, String message, String worker, Instant since, Instant lastAt) {
@@ -41,12 +50,13 @@ record KindsController(Kinds kinds) {
 
     ServerResponse list(ServerRequest request) {
         Http.parameters(request);
-        return Http.json(
-                kinds.all().values().stream().map(KindsController::count).toList());
+        return Http.json(kinds.all().get().values().stream().map(this::count).toList());
     }
 
-    private static KindResource count(KindRunner<?> runner) {
-        Collection<Survey> rosters = survey(runner, System.currentTimeMillis());
+    private KindResource count(KindRunner<?> runner) {
+        Map<Integer, Survey> byKey = survey(runner, System.currentTimeMillis());
+        Collection<Survey> rosters = byKey.values();
+        Map<Integer, String> stranded = kinds.stranded().apply(runner.kind().name());
         WorkerSettings settings = runner.kind().settings();
         return new KindResource(
                 runner.kind().name(),
@@ -56,21 +66,25 @@ record KindsController(Kinds kinds) {
                 settings.timeout().toMillis(),
                 rosters.stream().mapToLong(Survey::running).sum(),
                 rosters.stream().mapToLong(Survey::overdue).sum(),
-                settings.keepEnded().toMillis());
+                settings.keepEnded().toMillis(),
+                stranded.values().stream().distinct().sorted().toList(),
+                byKey.entrySet().stream()
+                        .filter(roster -> stranded.containsKey(roster.getKey()))
+                        .mapToLong(roster -> roster.getValue().workers())
+                        .sum());
     }
 
     ServerResponse find(ServerRequest request) {
         Http.parameters(request);
         long now = System.currentTimeMillis();
-        Collection<Survey> rosters = survey(kinds.of(request), now);
+        Collection<Survey> rosters = survey(kinds.of(request), now).values();
         return Http.json(new SurveyResource(
                 Survey.minutes(rosters, now),
                 Survey.causes(rosters).stream().map(SurveyResource.Cause::new).toList()));
     }
 
-    private static Collection<Survey> survey(KindRunner<?> runner, long now) {
+    private static Map<Integer, Survey> survey(KindRunner<?> runner, long now) {
         RosterAccess rosters = runner.rosters();
-        return rosters.query(rosters.keys(), new WorkerCommand.SurveyRoster(now))
-                .values();
+        return rosters.query(rosters.keys(), new WorkerCommand.SurveyRoster(now));
     }
 }

@@ -8,6 +8,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.KindRunner;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.springframework.web.servlet.function.ServerResponse;
  */
 record WorkersController(
         Kinds kinds,
+        Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         @Nullable String traceUrl) {
     record PageResource(List<WorkerResource> content, Page page) {
@@ -41,7 +43,7 @@ record WorkersController(
             Assert.isTrue(
                     !parameters.containsKey("sort") && !parameters.containsKey("cause"),
                     "Ended workers have no sort and no cause; the latest come first");
-            Roster.Slice ended = new EndedWorkers(kind).page(page);
+            Roster.Slice ended = new EndedWorkers(kind, store.get()).page(page);
             return json(page, ended.workers().stream().map(WorkerResource::ofEnded), ended.matching());
         }
         WorkerPage living = kind.page(page, Kinds.filter(parameters.get("status"), parameters.get("cause")));
@@ -63,7 +65,7 @@ record WorkersController(
         String given = Objects.requireNonNull(parameters.get("name"));
         String name = WorkerName.withSpaces(given);
         WorkerSnapshot worker = Optional.ofNullable(kind.rosters().lookUp(name).worker())
-                .or(() -> ended.equals("true") ? new EndedWorkers(kind).find(name) : Optional.empty())
+                .or(() -> ended.equals("true") ? new EndedWorkers(kind, store.get()).find(name) : Optional.empty())
                 .orElseThrow(() -> Kinds.noWorker(given));
         WorkerResource summary =
                 worker.lives() ? resource(kind.rosters().locate(worker)) : WorkerResource.ofEnded(worker);

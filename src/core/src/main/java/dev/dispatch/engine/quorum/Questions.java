@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks in an executor of other members. Never blocks. */
-record Questions(HazelcastInstance hazelcast, String executor, Duration timeout) {
+public record Questions(HazelcastInstance hazelcast, String executor, Duration timeout) {
     /** {@code question} returns null at a member that is still starting. */
-    <T> CompletableFuture<T> ask(UUID id, Callable<@Nullable T> question) {
+    public <T> CompletableFuture<T> ask(UUID id, Callable<@Nullable T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         ExecutionCallback<@Nullable T> callback = new ExecutionCallback<>() {
             @Override

@@ -112,6 +112,10 @@ public final class ClusterWatch {
         loops.add(loop);
     }
 
+    public void wakeLoops() {
+        loops.forEach(Runnable::run);
+    }
+
     /** Whether the others may have removed this instance, after a freeze. */
     public boolean isSuspended() {
         return isSuspended.getAsBoolean();
@@ -137,7 +141,7 @@ public final class ClusterWatch {
         long now = millis();
         long offset = clock.millis() - now;
         if (!present.equals(seen) || Math.abs(offset - clockOffset) > CLOCK_STEP_MILLIS) {
-            loops.forEach(Runnable::run);
+            wakeLoops();
             seen = present;
             clockOffset = offset;
             changedAt = now;

@@ -74,7 +74,7 @@ public class RosterMerges implements LifecycleListener, AutoCloseable {
             case MERGING -> {
                 rejoining = true;
                 started.incrementAndGet();
-                rosters.own().forEach(key -> logged(() -> copy(key)).run());
+                rosters.local().forEach(key -> logged(() -> copy(key)).run());
                 logged(() -> unmergedDependents.addAll(dependents.get())).run();
             }
             case MERGED, MERGE_FAILED -> {

@@ -49,6 +49,7 @@ public class Rosters {
     private final Map<Integer, Partition> partitionOfKey = new HashMap<>();
     private final Set<Integer> keys;
     private volatile boolean complete;
+    private volatile boolean isServed = true;
 
     /**
      * The rosters in a map.
@@ -83,8 +84,22 @@ public class Rosters {
         return keys;
     }
 
-    /** The keys of the rosters that this instance owns. A local read. */
+    /** The keys of the rosters that this instance owns and {@linkplain #setServed serves}. A local read. */
     public Set<Integer> own() {
+        return isServed ? local() : Set.of();
+    }
+
+    /** With false, the loops of this instance leave these rosters alone. The rosters stay in memory. */
+    public void setServed(boolean served) {
+        isServed = served;
+    }
+
+    public boolean isServed() {
+        return isServed;
+    }
+
+    /** The keys of the rosters in the partitions of this instance. */
+    Set<Integer> local() {
         Set<Integer> own = new HashSet<>();
         for (int key : keys) {
             if (owner(key).filter(Member::localMember).isPresent()) {

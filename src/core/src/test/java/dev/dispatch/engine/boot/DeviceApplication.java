@@ -38,7 +38,11 @@ class DeviceApplication {
     final CompletableFuture<Boolean> printed = new CompletableFuture<>();
 
     static ConfigurableApplicationContext start(String... arguments) {
-        int port = FreePorts.first();
+        return builder(FreePorts.first()).run(arguments);
+    }
+
+    /** An instance of the cluster that begins at this port. */
+    static SpringApplicationBuilder builder(int port) {
         return new SpringApplicationBuilder(DeviceApplication.class)
                 .registerShutdownHook(false)
                 .properties(
@@ -58,8 +62,7 @@ class DeviceApplication {
                         "spring.jackson.datatype.datetime.write-dates-as-timestamps=true",
                         "spring.security.user.password=secret",
                         "spring.security.user.roles=DISPATCH",
-                        "springdoc.api-docs.enabled=false")
-                .run(arguments);
+                        "springdoc.api-docs.enabled=false");
     }
 
     static int port(ConfigurableApplicationContext application) {

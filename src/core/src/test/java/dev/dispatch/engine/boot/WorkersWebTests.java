@@ -81,9 +81,9 @@ class WorkersWebTests {
 
         await().untilAsserted(() -> assertThat(call("GET", API)).bodyJson().isStrictlyEqualTo("""
                 [{"name": "devices", "workers": 3, "failing": 1, "paused": 1, "timeoutMillis": 60000,
-                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000},
+                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0},
                  {"name": "reports", "workers": 0, "failing": 0, "paused": 0, "timeoutMillis": 100,
-                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000}]"""));
+                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0}]"""));
         assertThat(get(DEVICES + "?sort=failures,desc").at("/content/0/name").stringValue())
                 .isEqualTo("Cid");
     }

@@ -1,0 +1,88 @@
+package dev.dispatch.engine.boot;
+
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.SettingNames;
+import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.store.OutboxRelay;
+import dev.dispatch.engine.turn.KindRunner;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.WorkerSettings;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A kind whose Worker bean only other instances have. Its runner looks after the rosters here, and never takes a turn. */
+final class ForeignKind implements OutboxRelay.Kind {
+    private static final int TIMEOUT_SECONDS = 2;
+
+    final KindRunner<?> runner;
+
+    /** Whether an instance of the cluster still has the bean. */
+    volatile boolean isDeployed;
+
+    /** Starts nothing yet. */
+    ForeignKind(KindDirectory.Description kind, InstantSource clock) {
+        String prefix = SettingNames.ofKind(kind.name()).toString();
+        Binder settings = new Binder(new MapConfigurationPropertySource(Map.of(
+                prefix + ".timeout", kind.timeoutMillis() + "ms",
+                prefix + ".keep-ended", kind.keepEndedMillis() + "ms")));
+        JsonMapper json = JsonMapper.shared();
+        runner = new KindRunner<>(
+                new WorkerKind<>(
+                        kind.name(),
+                        () -> {
+                            throw new IllegalStateException("This instance has no Worker bean " + kind.name());
+                        },
+                        new StateCodec<>(json, json.constructType(Object.class)),
+                        WorkerSettings.of(settings, kind.name())),
+                clock);
+    }
+
+    @Override
+    public Rosters rosters() {
+        return runner.relayed().rosters();
+    }
+
+    /** A kind that has left this cluster may have moved to another application, which needs its rows of the outbox. */
+    @Override
+    public boolean isWritable() {
+        return isDeployed && runner.relayed().isWritable();
+    }
+
+    @Override
+    public long term() {
+        return runner.relayed().term();
+    }
+
+    /** The row waits, because only the bean knows the schedule of the new state. */
+    @Override
+    public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, Result row) {
+        return null;
+    }
+
+    /** Has the latest turns saved, and returns whether nothing is unsaved. It asks all rosters, because some may still move here. */
+    boolean flush() {
+        Rosters rosters = rosters();
+        if (!rosters.areStored()) {
+            return true;
+        }
+        return CompletableFuture.allOf(rosters.all().stream()
+                        .map(key -> rosters.submit(key, new WorkerCommand.ListRest())
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .thenCompose(listed -> rosters.findUnsaved(rosters.all(), 0))
+                .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join()
+                .values()
+                .stream()
+                .allMatch(changes -> changes.waiting() == 0 && !changes.incomplete());
+    }
+}

@@ -1,0 +1,31 @@
+package dev.dispatch.engine.boot;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.WakeStore;
+import dev.dispatch.engine.store.OutboxRelay;
+import dev.dispatch.engine.store.WorkerStore;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The kinds that the store of this instance serves. Kinds can be added while the store runs. Thread-safe. */
+final class StoredKinds {
+    private final Map<String, Duration> keepEnded = new ConcurrentHashMap<>();
+    private final Map<String, OutboxRelay.Kind> relayed = new ConcurrentHashMap<>();
+    private final Map<String, Rosters> rosters = new ConcurrentHashMap<>();
+
+    /** Adds a kind, or updates its description. */
+    void put(KindDirectory.Description description, OutboxRelay.Kind kind) {
+        keepEnded.put(description.name(), Duration.ofMillis(description.keepEndedMillis()));
+        relayed.put(description.name(), kind);
+        // Last, because the store finds a kind by its rosters
+        rosters.put(description.name(), kind.rosters());
+    }
+
+    /** {@code isAwaited} says whether callers wait for the store. */
+    void start(WorkerStore store, HazelcastInstance member, boolean isAwaited) {
+        WakeStore.listen(member, store.relay(relayed));
+        store.start(rosters, keepEnded, isAwaited);
+    }
+}

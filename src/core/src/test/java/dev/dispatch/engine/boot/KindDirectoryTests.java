@@ -1,0 +1,49 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+
+import com.hazelcast.client.test.TestHazelcastFactory;
+import com.hazelcast.config.Config;
+import dev.dispatch.engine.boot.KindDirectory.Description;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("cluster")
+class KindDirectoryTests {
+    private final TestHazelcastFactory factory = new TestHazelcastFactory();
+    private volatile Mandate mandate = Mandate.denied("Another cluster runs mails");
+
+    @AfterEach
+    void stop() {
+        factory.shutdownAll();
+    }
+
+    @Test
+    void kindIsLearnedOnlyFromAnInstanceThatMayAct() {
+        Description mails = new Description("mails", 1_000, 2_000);
+        KindDirectory old = start(new Description("devices", 1, 1));
+        start(mails);
+
+        assertThat(old.refresh()).isFalse();
+        assertThat(old.foreign()).isEmpty();
+
+        mandate = Mandate.ALWAYS;
+        await().until(old::refresh);
+        assertThat(old.foreign().values()).containsExactly(mails);
+    }
+
+    private KindDirectory start(Description kind) {
+        Config config = new Config().setProperty("hazelcast.logging.type", "none");
+        config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, kind.name());
+        KindDirectory.configure(config);
+        return new KindDirectory(
+                factory.newHazelcastInstance(config), mock(Instances.class, call -> mandate), List.of(kind));
+    }
+}
