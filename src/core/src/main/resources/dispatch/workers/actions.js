@@ -39,9 +39,16 @@ export async function act(kind, action, target) {
     if (ends) await target.requireNoMore?.();
     isSent = true;
     let changed = 0;
-    for (const body of target.bodies) changed += (await post(`${pathOf(kind.name)}/${action}`, body)).workers;
+    let skipped = 0;
+    for (const body of target.bodies) {
+      const { workers, skippedPaused = 0 } = await post(`${pathOf(kind.name)}/${action}`, body);
+      changed += workers;
+      skipped += skippedPaused;
+    }
     if (ends) target.terminated?.();
-    report(`${done} ${count(changed, "worker")}.`, changed ? "success" : "warning");
+    let reason = changed ? "" : " They have ended, or no longer match.";
+    if (skipped) reason = ` Skipped ${count(skipped, "paused worker")}. Resume ${skipped === 1 ? "it" : "them"} first.`;
+    report(`${done} ${count(changed, "worker")}.${reason}`, reason ? "warning" : "success");
   } catch (problem) {
     const doubt = isSent && (problem.status === 0 || problem.status >= 500) ? " Some workers may have changed." : "";
     report(`Could not ${action} ${target.description}. ${problem.message}${doubt}`, "failure");

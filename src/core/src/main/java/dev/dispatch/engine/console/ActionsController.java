@@ -1,5 +1,6 @@
 package dev.dispatch.engine.console;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerName;
@@ -40,6 +41,10 @@ record ActionsController(Kinds kinds) {
     /** A retry may fail between the reading of a worker and its change. */
     private static final int EDIT_ATTEMPTS = 3;
 
+    record Outcome(
+            int workers,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int skippedPaused) {}
+
     ServerResponse terminate(ServerRequest request) {
         KindRunner<?> kind = kinds.of(request);
         String name = Objects.requireNonNull(Kinds.withName(request).get("name"));
@@ -63,7 +68,19 @@ record ActionsController(Kinds kinds) {
         Http.parameters(request);
         KindRunner<?> kind = kinds.of(request);
         WorkerSelection selection = selection(body(request, MAX_BODY_BYTES));
-        return Http.json(Map.of("workers", change(request, kind, request.pathVariable("action"), selection)));
+        String action = request.pathVariable("action");
+        // Counted first, because the turns change which workers match
+        int paused =
+                action.equals("run") ? kind.rosters().count(paused(selection)).workers() : 0;
+        int selected = paused == 0 ? 0 : kind.rosters().count(selection).workers();
+        int changed = change(request, kind, action, selection);
+        return Http.json(new Outcome(changed, Math.max(0, Math.min(paused, selected - changed))));
+    }
+
+    /** The paused workers with the names or the search of a selection. A selection has only one filter, so its own is dropped. */
+    private static WorkerSelection paused(WorkerSelection selection) {
+        return new WorkerSelection(
+                selection.names(), selection.search(), selection.enlistedUntil(), Kinds.filter("paused", null));
     }
 
     private static int change(ServerRequest request, KindRunner<?> kind, String action, WorkerSelection selection) {

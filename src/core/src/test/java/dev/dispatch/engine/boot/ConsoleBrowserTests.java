@@ -203,6 +203,8 @@ class ConsoleBrowserTests {
             browser.awaitText("#outcome", "Paused 2 workers");
             assertThat(devices.stream().filter(Status::paused).map(Status::name))
                     .containsExactlyInAnyOrder("Bob", "Cid");
+            browser.click("#causes li:first-child button");
+            browser.awaitText("#outcome", "Skipped 2 paused workers. Resume them first.");
 
             browser.click("#filters [data-status=paused]");
             browser.awaitText("#matching", "2 paused workers");

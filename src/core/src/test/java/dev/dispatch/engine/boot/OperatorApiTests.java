@@ -293,6 +293,21 @@ class OperatorApiTests {
         assertThat(mails().find("Ada").orElseThrow().state()).isEqualTo(new Mail("draft"));
     }
 
+    @Test
+    void runSaysHowManyOfTheSelectedWorkersArePaused() {
+        fail("bounced", "Ada", "Bob");
+        mails().enlist("Cid", new Mail("draft"));
+        mails().pause("Ada");
+        mails().pause("Cid");
+
+        assertThat(post("run", Map.of("status", "failing")))
+                .bodyJson()
+                .isStrictlyEqualTo("{\"workers\": 1, \"skippedPaused\": 1}");
+        assertThat(post("run", Map.of("names", List.of("Ada", "Cid", "Nobody"))))
+                .bodyJson()
+                .isStrictlyEqualTo("{\"workers\": 0, \"skippedPaused\": 2}");
+    }
+
     private void fail(String step, String... names) {
         for (String name : names) {
             mails().enlist(name, new Mail(step));

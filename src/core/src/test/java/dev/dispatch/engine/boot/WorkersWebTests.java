@@ -141,7 +141,7 @@ class WorkersWebTests {
 
         assertThat(post("pause", "{\"names\": [\"Ada\", \"Nobody\"]}")).hasBodyTextEqualTo("{\"workers\":1}");
         assertThat(devices.stream().filter(Status::paused).map(Status::name)).containsExactly("Ada");
-        assertThat(post("run", "{\"all\": true}")).hasBodyTextEqualTo("{\"workers\":5}");
+        assertThat(post("run", "{\"all\": true}")).hasBodyTextEqualTo("{\"workers\":5,\"skippedPaused\":1}");
         assertThat(post("resume", "{\"search\": \"ad\"}")).hasBodyTextEqualTo("{\"workers\":2}");
         assertThat(devices.stream()).noneMatch(Status::paused);
         assertThat(post("terminate", "{\"names\": []}")).hasBodyTextEqualTo("{\"workers\":0}");
