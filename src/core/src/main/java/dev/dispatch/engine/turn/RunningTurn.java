@@ -17,6 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -38,6 +40,8 @@ final class RunningTurn<S> implements Turn {
     private final WorkerEntry.Attempt attempt;
     private final Set<Long> withdrawn;
     private final InstantSource clock;
+    private final List<S> statesOfFailedTries = new ArrayList<>();
+    private @Nullable S stateOfTry;
     private Deadline deadline;
     private @Nullable Causes failedWith;
     private @Nullable Duration delay;
@@ -156,6 +160,7 @@ final class RunningTurn<S> implements Turn {
         try {
             before = kind.codec().read(entry.state());
             roundUpDeadline(before.state());
+            stateOfTry = before.state();
             S after = kind.worker().get().turn(before.state(), this);
             if (finishes) {
                 end(Outcome.FINISHED, after == null ? null : lastState(after, before), dueAt(Roster.NEVER), null);
@@ -284,7 +289,18 @@ final class RunningTurn<S> implements Turn {
         return () -> {
             delay = savedDelay;
             finishes = savedFinishes;
+            statesOfFailedTries.add(Objects.requireNonNull(stateOfTry));
         };
+    }
+
+    /** Reads the state again if a failed try has had this object, because that try may have modified it. */
+    @Nullable
+    Object stateForTry(@Nullable Object given) {
+        if (statesOfFailedTries.stream().noneMatch(state -> state == given)) {
+            return given;
+        }
+        stateOfTry = kind.codec().read(entry.state()).state();
+        return stateOfTry;
     }
 
     @Override

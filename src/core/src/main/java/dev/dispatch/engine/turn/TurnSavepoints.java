@@ -18,7 +18,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
  * Undoes {@code finish} and {@code next} of a try that fails inside the proxy of a worker. Advice such as {@code @Retryable} catches that
- * failure, so the engine sees only one attempt, which succeeds.
+ * failure, so the engine sees only one attempt, which succeeds. The next try also gets a new copy of the state.
  */
 public final class TurnSavepoints implements BeanPostProcessor {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -66,6 +66,7 @@ public final class TurnSavepoints implements BeanPostProcessor {
         if (call.getArguments().length != 2 || !(call.getArguments()[1] instanceof RunningTurn<?> turn)) {
             return call.proceed();
         }
+        call.getArguments()[0] = turn.stateForTry(call.getArguments()[0]);
         Runnable rollback = turn.savepoint();
         try {
             return call.proceed();

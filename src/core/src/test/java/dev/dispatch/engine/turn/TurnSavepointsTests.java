@@ -9,6 +9,7 @@ import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 @SpringJUnitConfig
-@AutoConfigureTestWorkers(TurnSavepointsTests.Orders.class)
+@AutoConfigureTestWorkers({TurnSavepointsTests.Orders.class, TurnSavepointsTests.Carts.class})
 class TurnSavepointsTests {
     @Configuration
     @EnableResilientMethods
@@ -86,5 +87,30 @@ class TurnSavepointsTests {
         orders.enlist("Finishes", "new");
         orders.pass(Duration.ZERO);
         assertThat(orders.find("Finishes")).isEmpty();
+    }
+
+    record Cart(List<String> items) {}
+
+    static class Carts implements Worker<Cart> {
+        private int tries;
+
+        @Override
+        @Retryable(delay = 0)
+        @Transactional
+        public Cart turn(Cart cart, Turn turn) {
+            tries++;
+            cart.items().add("Try " + tries);
+            if (tries < 3) {
+                throw new IllegalStateException("Deadlock");
+            }
+            return cart;
+        }
+    }
+
+    @Test
+    void failedTryLeavesNoChangeInTheState(@Autowired TestWorkers<Cart> carts) {
+        carts.enlist("Ada", new Cart(List.of()));
+        carts.pass(Duration.ZERO);
+        assertThat(carts.find("Ada").orElseThrow().state().items()).containsExactly("Try 3");
     }
 }
