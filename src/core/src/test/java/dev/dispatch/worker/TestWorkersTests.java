@@ -297,4 +297,31 @@ class TestWorkersTests {
 
         assertThat(workers.stream()).extracting(Status::state).containsOnly("new", "done");
     }
+
+    @Test
+    void dueTurnDoesNotBeginAfterAnotherTurnHasPausedOrTerminatedItsWorker() {
+        List<TestWorkers<String>> self = new ArrayList<>();
+        TestWorkers<String> workers = new TestWorkers<>(
+                (state, turn) -> {
+                    log.add(turn.name());
+                    if (log.size() == 1) {
+                        List<String> others = new ArrayList<>(List.of("Ada", "Bob", "Cy"));
+                        others.remove(turn.name());
+                        self.get(0).pause(others.get(0));
+                        self.get(0).terminate(others.get(1));
+                    }
+                    return state;
+                },
+                String.class,
+                START);
+        self.add(workers);
+        workers.enlist(Map.of("Ada", "new", "Bob", "new", "Cy", "new"));
+
+        workers.pass(Duration.ofHours(1));
+        assertThat(log).hasSize(1);
+
+        List.of("Ada", "Bob", "Cy").forEach(workers::resume);
+        workers.pass(Duration.ofHours(1));
+        assertThat(log).hasSize(2).doesNotHaveDuplicates();
+    }
 }

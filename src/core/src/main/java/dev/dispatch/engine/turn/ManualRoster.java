@@ -15,6 +15,7 @@ import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Worker;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,8 +29,23 @@ public final class ManualRoster<S> implements RosterAccess {
 
     private final WorkerKind<S> kind;
     private final ManualClock clock;
+    private final Set<Long> withdrawn = new HashSet<>();
     private WorkerRoster roster = new WorkerRoster();
     private long nextToken = 1;
+
+    /** A turn may pause or terminate a worker that is due at the same time. */
+    private final Exchange.Watcher watcher = new Exchange.Watcher() {
+        @Override
+        public void withdrawn(long token) {
+            withdrawn.add(token);
+        }
+
+        @Override
+        public void dueAt(long time) {}
+
+        @Override
+        public void replaced() {}
+    };
 
     public ManualRoster(WorkerKind<S> kind, ManualClock clock) {
         this.kind = kind;
@@ -58,10 +74,16 @@ public final class ManualRoster<S> implements RosterAccess {
 
     void takeDueTurns() {
         List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
-                .map(worker -> new RunningTurn<>(kind, 0, worker, Set.of(), clock::now))
+                .map(worker -> new RunningTurn<>(kind, 0, worker, withdrawn, clock::now))
                 .toList();
         turns.forEach(RunningTurn::run);
-        exchange(0, turns.stream().map(RunningTurn::result).toList());
+        withdrawn.clear();
+        exchange(
+                0,
+                turns.stream()
+                        .filter(RunningTurn::hasResult)
+                        .map(RunningTurn::result)
+                        .toList());
         turns.forEach(ManualRoster::rethrowFailedAssertion);
     }
 
@@ -81,15 +103,17 @@ public final class ManualRoster<S> implements RosterAccess {
 
     private Exchange.Answer exchange(int limit, List<Result> results) {
         Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, limit, true, false);
-        Exchange.Answer answer = roster.exchange(new Exchange(
-                new Placement(PROCESS, "", clock.now()),
-                PROCESS,
-                "",
-                request,
-                nextToken,
-                Results.of(results),
-                new long[0],
-                0));
+        Exchange.Answer answer = roster.exchange(
+                new Exchange(
+                        new Placement(PROCESS, "", clock.now()),
+                        PROCESS,
+                        "",
+                        request,
+                        nextToken,
+                        Results.of(results),
+                        new long[0],
+                        0),
+                watcher);
         nextToken += answer.due().size() + 1;
         return answer;
     }
