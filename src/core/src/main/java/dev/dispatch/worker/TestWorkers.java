@@ -44,7 +44,7 @@ public final class TestWorkers<S> extends KindWorkers<S> {
     }
 
     /**
-     * Advances the clock, and runs each due turn at its deadline.
+     * Advances the clock, and runs each due turn at its deadline. The time is rounded up to a millisecond, as deadlines are.
      *
      * @throws AssertionError if an assertion fails in a turn; the clock then stays at the time of that turn
      */

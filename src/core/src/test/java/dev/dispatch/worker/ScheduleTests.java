@@ -325,4 +325,11 @@ class ScheduleTests {
         enlistAda(start, Schedule.at(start.plus(ofDays(1)))).pass(ofDays(1));
         assertThat(turns).hasSize(1);
     }
+
+    @Test
+    void passingTheTimeUntilADeadlineBetweenMillisecondsReachesIt() {
+        Instant time = START.plusNanos(5_200_000);
+        enlistAda(START, Schedule.at(time)).pass(Duration.between(START, time));
+        assertThat(turns).hasSize(1);
+    }
 }

@@ -26,7 +26,7 @@ public final class ManualClock {
 
     /** Advances the clock, and runs each due turn at its deadline. */
     public void pass(Duration time) {
-        long end = now + time.toMillis();
+        long end = Timing.ceilMillis(now().plus(time));
         for (long next = nextDueAt(); next <= end; next = nextDueAt()) {
             now = Math.max(now().toEpochMilli(), next);
             rosters.forEach(ManualRoster::takeDueTurns);
