@@ -242,7 +242,7 @@ public final class Candidacy implements Directory, MemberConfigCustomizer {
                         .anyMatch(peer -> peer.process().equals(other.process()))
                 && !other.hasResigned()) {
             throw new StartRefusedException(
-                    "The instance at %s has another store than this one (%s); give all instances of the cluster %s the same store, or set another dispatch.cluster.name"
+                    "The instance at %s has another store than this one (%s); give all instances of the cluster %s the same store, or set another dispatch.cluster.name. If this store is a copy, as for staging, empty its table dispatch_instances, and clear the secret in dispatch_cluster"
                             .formatted(oldest.get().getAddress(), table.place(), heartbeat.self.cluster()));
         }
     }
