@@ -67,8 +67,7 @@ public final class KindRunner<S> {
             TurnLoop<?> loop,
             KindMetrics metrics,
             OutboxRelay.Kind relayed,
-            IMap<String, String> stackTraces,
-            Optional<WorkerStore> store) {}
+            IMap<String, String> stackTraces) {}
 
     private final WorkerKind<S> kind;
     private final InstantSource clock;
@@ -101,11 +100,6 @@ public final class KindRunner<S> {
     /** For callers that do not read states. */
     public RosterAccess rosters() {
         return rosters;
-    }
-
-    /** Empty without a store. Only after {@link #start}. */
-    public Optional<WorkerStore> store() {
-        return Objects.requireNonNull(started).store();
     }
 
     /** See {@link KindWorkers#edit}. */
@@ -151,7 +145,7 @@ public final class KindRunner<S> {
                 instances,
                 MAPS + kind.name(),
                 stored,
-                "The instance where this worker belongs has not loaded it yet, or lacks its kind");
+                "The instance where this worker belongs has not loaded it yet");
         return new RosterClient(all, instances, new RosterMerges(member, all, List::of, failures), properties);
     }
 
@@ -196,8 +190,7 @@ public final class KindRunner<S> {
                 loop,
                 metrics,
                 new RelayedKind<>(workers, client, cluster::isSuspended),
-                stackTraces,
-                store);
+                stackTraces);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.use(new OutboxWriter(outbox, client.rosters())));
         rosters.open(client, heap, cluster::isSuspended);
