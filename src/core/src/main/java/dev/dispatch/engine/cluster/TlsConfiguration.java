@@ -45,7 +45,8 @@ class TlsConfiguration {
         Directory directory = directories.getIfAvailable();
         if (directory != null) {
             return MemberTls.ofSecret(
-                    directory.secret(), "database, and the same secret in its table dispatch_cluster");
+                    directory.secret(),
+                    "database, and the same secret in its table dispatch_cluster (if this database is a copy, as for staging, just empty its table dispatch_instances)");
         }
         if (properties.password() == null) {
             ListenAddress.requireUsable(properties);

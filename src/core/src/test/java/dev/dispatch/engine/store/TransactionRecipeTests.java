@@ -1,0 +1,128 @@
+package dev.dispatch.engine.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Runs the examples of {@code docs/transactions.md} on each database. */
+class TransactionRecipeTests {
+
+    record Reminder(int visit, Instant at) {}
+
+    static class Bookings {
+        private final JdbcClient jdbc;
+        private final Workers<Reminder> reminders;
+
+        Bookings(JdbcClient jdbc, Workers<Reminder> reminders) {
+            this.jdbc = jdbc;
+            this.reminders = reminders;
+        }
+
+        @Transactional
+        public void book(int id, Instant remindAt) {
+            jdbc.sql("INSERT INTO visits VALUES (?)").param(id).update();
+            reminders.onCommit().enlist("Visit " + id, new Reminder(id, remindAt));
+        }
+
+        @Transactional
+        public void cancel(int id) {
+            jdbc.sql("DELETE FROM visits WHERE id = ?").param(id).update();
+            reminders.onCommit().terminate("Visit " + id);
+        }
+    }
+
+    /** The first attempt that commits fails afterwards, so the turn is repeated as after a crash. */
+    static class ReminderWorker implements Worker<Reminder> {
+        private final JdbcClient jdbc;
+
+        ReminderWorker(JdbcClient jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @Override
+        @Transactional
+        public Reminder turn(Reminder reminder, Turn turn) throws IOException {
+            if (jdbc.sql("SELECT 1 FROM notices WHERE turn_id = ?")
+                    .param(turn.id())
+                    .query()
+                    .listOfRows()
+                    .isEmpty()) {
+                jdbc.sql("INSERT INTO notices VALUES (?, ?)")
+                        .params(turn.id(), reminder.visit())
+                        .update();
+                throw new IOException("Spring commits despite a checked exception");
+            }
+            turn.finish();
+            return reminder;
+        }
+
+        @Override
+        public Schedule schedule(Reminder reminder) {
+            return Schedule.at(reminder.at());
+        }
+    }
+
+    @EnableTransactionManagement(proxyTargetClass = true)
+    static class Application {
+        @Bean
+        JdbcTransactionManager transactionManager(DataSource pool) {
+            return new JdbcTransactionManager(pool);
+        }
+
+        @Bean
+        ReminderWorker reminders(DataSource pool) {
+            return new ReminderWorker(JdbcClient.create(pool));
+        }
+
+        @Bean
+        Bookings bookings(DataSource pool, Workers<Reminder> reminders) {
+            return new Bookings(JdbcClient.create(pool), reminders);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void bookedVisitGetsOneNoticeAndACancelledOneGetsNone(TestDatabase database, @TempDir Path folder) {
+        try (HikariDataSource pool = ItemApplication.pool(database.create(folder));
+                ConfigurableApplicationContext instance = ItemApplication.on(pool)
+                        .sources(Application.class)
+                        .web(WebApplicationType.NONE)
+                        .run()) {
+            JdbcTemplate sql = new JdbcTemplate(pool);
+            sql.execute("CREATE TABLE visits (id INT PRIMARY KEY)");
+            sql.execute("CREATE TABLE notices (turn_id CHAR(36) PRIMARY KEY, visit_id INT NOT NULL)");
+            Bookings bookings = instance.getBean(Bookings.class);
+
+            bookings.book(1, Instant.now());
+            bookings.book(2, Instant.now().plus(Duration.ofDays(1)));
+            bookings.cancel(2);
+
+            await().untilAsserted(() -> assertThat(sql.queryForList(
+                            "SELECT name FROM dispatch_workers WHERE ended_at IS NOT NULL", String.class))
+                    .containsExactlyInAnyOrder("Visit 1", "Visit 2"));
+            assertThat(sql.queryForList("SELECT visit_id FROM notices", Integer.class))
+                    .containsExactly(1);
+        }
+    }
+}
