@@ -3,6 +3,7 @@ package dev.dispatch.testing;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.contentOf;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
@@ -79,13 +80,18 @@ public final class PostgresqlServer {
         return Shared.SERVER;
     }
 
+    /** Starts another server, whose settings a test may change. The test must {@link #delete} it. */
+    public static PostgresqlServer separate() throws IOException {
+        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
+        return new PostgresqlServer();
+    }
+
     /**
      * Starts another server, which accepts only TLS, with a self-signed certificate. Clients must show the same one, except in the
      * database {@code postgres}.
      */
     public static PostgresqlServer withTls(Path certificate, Path key) throws IOException {
-        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
-        PostgresqlServer server = new PostgresqlServer();
+        PostgresqlServer server = separate();
         server.stop();
         // A copy of this file has the owner and the permissions that the server demands of its key
         server.run(List.of("cp", "-p", server.data + "/PG_VERSION", server.data + "/server.key"));
@@ -112,12 +118,6 @@ public final class PostgresqlServer {
     /** Starts an asynchronous standby in another network namespace. It replicates over a Unix socket. */
     public PostgresqlServer standbyIn(List<String> launcher) throws IOException {
         return new PostgresqlServer(launcher, port, this);
-    }
-
-    /** Starts another server on loopback. */
-    public static PostgresqlServer separate() throws IOException {
-        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
-        return new PostgresqlServer();
     }
 
     /** Starts an asynchronous standby on loopback. */
@@ -186,7 +186,9 @@ public final class PostgresqlServer {
                 .redirectOutput(folder.resolve("pooler.log").toFile())
                 .start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
-        return "jdbc:postgresql://127.0.0.1:%d/%s".formatted(poolerPort, database);
+        String pooled = "jdbc:postgresql://127.0.0.1:%d/%s".formatted(poolerPort, database);
+        await().ignoreExceptions().untilAsserted(() -> execute(pooled, "SELECT 1"));
+        return pooled;
     }
 
     public static void execute(String url, String sql) {

@@ -94,7 +94,7 @@ public final class ApplicationDatabase {
                 }
             }
         };
-        this.connections = own.isPresent() ? new Connections(source, null) : source;
+        this.connections = own.isPresent() ? new Connections(source, null, own.get()::expiry) : source;
     }
 
     /**

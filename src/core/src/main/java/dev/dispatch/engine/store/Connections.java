@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -36,16 +37,29 @@ import org.sqlite.SQLiteJDBCLoader;
  * connection. Thread-safe.
  */
 public final class Connections extends DelegatingDataSource implements AutoCloseable {
+    private record Session(Connection connection, int generation, BooleanSupplier isExpired) {
+        void close() {
+            JdbcUtils.closeConnection(connection);
+        }
+    }
+
     private final @Nullable StoreFile file;
-    private final Deque<Connection> idle = new ArrayDeque<>();
+    private final Supplier<BooleanSupplier> expiry;
+    private final Deque<Session> idle = new ArrayDeque<>();
 
     /** Counts evictions. A connection of an earlier generation is closed when it is returned. */
     private int generation;
 
     private boolean isClosed;
 
-    Connections(DataSource driver, @Nullable Path file) {
+    private Connections(DataSource driver, @Nullable Path file) {
+        this(driver, file, () -> () -> false);
+    }
+
+    /** {@code expiry} is called before each new connection. Its result tells when to replace that connection. */
+    Connections(DataSource driver, @Nullable Path file, Supplier<BooleanSupplier> expiry) {
         super(driver);
+        this.expiry = expiry;
         this.file = file == null ? null : new StoreFile(file, this::evict);
     }
 
@@ -80,21 +94,12 @@ public final class Connections extends DelegatingDataSource implements AutoClose
 
     @Override
     public Connection getConnection() throws SQLException {
-        int lentIn;
-        Connection kept;
-        synchronized (this) {
-            lentIn = generation;
-            kept = idle.pollFirst();
-            if (kept == null && file != null) {
-                file.requireUnchanged();
-            }
-        }
-        Connection connection = kept == null ? super.getConnection() : kept;
+        Session session = take();
         InvocationHandler handler = (proxy, method, arguments) -> {
             try {
-                return method.getName().equals("close") && keep(connection, lentIn)
+                return method.getName().equals("close") && keep(session)
                         ? null
-                        : method.invoke(connection, arguments);
+                        : method.invoke(session.connection(), arguments);
             } catch (InvocationTargetException e) {
                 throw e.getTargetException();
             }
@@ -103,18 +108,41 @@ public final class Connections extends DelegatingDataSource implements AutoClose
                 Proxy.newProxyInstance(Connections.class.getClassLoader(), new Class<?>[] {Connection.class}, handler);
     }
 
-    private synchronized boolean keep(Connection connection, int lentIn) throws SQLException {
+    private Session take() throws SQLException {
+        int lentIn;
+        Session kept;
+        synchronized (this) {
+            lentIn = generation;
+            kept = idle.pollFirst();
+            if (kept == null && file != null) {
+                file.requireUnchanged();
+            }
+        }
+        if (kept != null && !kept.isExpired().getAsBoolean()) {
+            return kept;
+        }
+        try {
+            BooleanSupplier isExpired = expiry.get();
+            return new Session(super.getConnection(), lentIn, isExpired);
+        } finally {
+            if (kept != null) {
+                kept.close(); // only now, because a database in memory ends with its last connection
+            }
+        }
+    }
+
+    private synchronized boolean keep(Session session) throws SQLException {
         return !isClosed
-                && lentIn == generation
-                && !connection.isClosed()
-                && connection.getAutoCommit()
-                && idle.offerFirst(connection);
+                && session.generation() == generation
+                && !session.connection().isClosed()
+                && session.connection().getAutoCommit()
+                && idle.offerFirst(session);
     }
 
     /** Replaces all connections by new ones. */
     public synchronized void evict() {
         generation++;
-        idle.forEach(JdbcUtils::closeConnection);
+        idle.forEach(Session::close);
         idle.clear();
     }
 
@@ -128,7 +156,7 @@ public final class Connections extends DelegatingDataSource implements AutoClose
     /** Closes spare connections, which could go stale unnoticed, and checks the file; see {@link StoreFile#reopenIfReplaced}. */
     synchronized void maintain(BooleanSupplier creates, Runnable onReplaced) {
         while (idle.size() > 1) {
-            JdbcUtils.closeConnection(idle.removeLast());
+            idle.removeLast().close();
         }
         if (file != null) {
             file.reopenIfReplaced(creates.getAsBoolean(), onReplaced);

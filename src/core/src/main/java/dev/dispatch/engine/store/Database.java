@@ -157,6 +157,16 @@ public abstract class Database {
     }
 
     /**
+     * Replaces the connections before a failed task is retried. A session whose user was dropped fails with the same errors as a rejected
+     * row, for which {@link #explain} keeps the connections.
+     */
+    final void reconnectAfter(StoreException failure) {
+        if (failure.getCause() instanceof SQLException && dataSource instanceof Connections own) {
+            own.evict();
+        }
+    }
+
+    /**
      * Saves the latest state of each name, {@code size} rows in a transaction. Late and repeated calls are harmless.
      *
      * @return the rows that the database rejects, such as because of a constraint or a trigger, with the reasons; all others are saved

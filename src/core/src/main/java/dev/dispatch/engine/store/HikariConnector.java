@@ -11,11 +11,13 @@ import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.springframework.jdbc.support.JdbcUtils;
@@ -47,6 +49,17 @@ record HikariConnector(HikariDataSource pool) {
         return url == null
                 ? !isSingle && (pool.getDataSource() != null || pool.getDataSourceClassName() != null)
                 : !PRIVATE.matcher(url).matches() && !(isSingle && url.startsWith("jdbc:sqlite:"));
+    }
+
+    /** Tells when to replace a connection that is made now: after the {@code maxLifetime} of the pool, or when the pool has another user. */
+    BooleanSupplier expiry() {
+        long start = System.nanoTime();
+        // Not by credentials(): a provider may call a remote service, and return a new token each time
+        String user = pool.getUsername();
+        return () -> {
+            long lifetime = TimeUnit.MILLISECONDS.toNanos(pool.getMaxLifetime());
+            return (lifetime > 0 && System.nanoTime() - start >= lifetime) || !Objects.equals(user, pool.getUsername());
+        };
     }
 
     /** Waits no longer than the pool would. A driver can wait for ever for a server that has accepted the connection. */

@@ -193,13 +193,17 @@ public class InstanceTable {
     }
 
     private <T> T query(Function<JdbcTemplate, T> statements) {
-        if (!hasTables) {
-            database.createMissing();
+        try {
+            if (!hasTables) {
+                database.createMissing();
+                hasTables = true;
+            }
+            return database.query(statements);
+        } catch (StoreException e) {
+            hasTables = false; // somebody may have replaced the database
+            database.reconnectAfter(e);
+            throw e;
         }
-        hasTables = false; // after a failure: somebody may have replaced the database
-        T result = database.query(statements);
-        hasTables = true;
-        return result;
     }
 
     /** The file, URL or database, for messages. */

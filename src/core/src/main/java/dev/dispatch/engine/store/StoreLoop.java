@@ -238,6 +238,7 @@ public final class StoreLoop {
             log.debug("Loading and saving again in a moment", e);
             return STANDBY_MILLIS;
         } catch (StoreException e) {
+            table.database().reconnectAfter(e);
             isOpen = false;
             backoffMillis = Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * backoffMillis));
             if (!Thread.currentThread().isInterrupted()) { // else the stop no longer waits, and has said so
