@@ -86,7 +86,9 @@ if [ -n "$schemas" ]; then
     psql -XAtqw -v ON_ERROR_STOP=1 -v "schemas=$schemas" <<'END'
 BEGIN;
 SELECT set_config('search_path', :'schemas', true) \gset
-SELECT current_schema();
+SELECT coalesce(
+  (SELECT nspname FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid WHERE c.oid = to_regclass('heroes')),
+  current_schema());
 END
   )
   [ -n "$schema" ] || die "currentSchema=$schemas does not exist, or this user may not use it"

@@ -12,6 +12,7 @@ import dev.dispatch.engine.store.Schema;
 import dev.dispatch.engine.store.StoreException;
 import dev.dispatch.engine.store.StoreTable;
 import dev.dispatch.engine.store.StoreTable.Row;
+import dev.dispatch.engine.store.TableNames;
 import dev.dispatch.engine.store.Upsert;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -39,6 +40,7 @@ class HeroDatabase extends Database {
     static final int SAVE_SIZE = 20_000;
 
     private static final Schema SCHEMA = new Schema("migration", "flyway_schema_history", List.of("heroes"));
+    private static final List<String> TABLES = List.of("heroes", "heroes_view", "runs", "cluster", SCHEMA.history());
 
     /** Bounds the memory for one answer, which a driver may hold as a whole. */
     private static final int LOAD_SIZE = 5_000;
@@ -60,7 +62,7 @@ class HeroDatabase extends Database {
     private final RunTable runs;
 
     HeroDatabase(DataSource dataSource, Dialect dialect, String place, String cluster, Kind<?> kind) {
-        super(dataSource, dialect, place);
+        super(dataSource, dialect, place, new TableNames(TABLES, List.of("heroes", "runs"), "cluster", cluster));
         this.cluster = cluster;
         this.states = kind.states();
         this.state = new RecordColumns(states.type());

@@ -91,8 +91,18 @@ class BackupScriptTests {
         assertThat(succeeds(Answer.of(ofSpring, "bash", SCRIPT))).contains("Batman");
     }
 
+    @Test
+    void backupFindsTheHeroesBehindANewSchema() {
+        String url = url("//127.0.0.1:$PORT/postgres?currentSchema=newer,older");
+        PostgresqlServer.execute(url, "CREATE SCHEMA older");
+        saveBatman(url);
+        PostgresqlServer.execute(url, "CREATE SCHEMA newer");
+
+        assertThat(succeeds(dump(url))).contains("Batman");
+    }
+
     @ParameterizedTest
-    @CsvSource({"Heroes, heroes", "'missing,%22Our+heroes%22,public', '\"Our heroes\"'"})
+    @CsvSource({"Heroes, heroes", "'missing,%22Our+heroes%22,information_schema', '\"Our heroes\"'"})
     void restoreOfASchemaLeavesOtherSchemasAlone(String currentSchema, String schema) {
         String url = url("//127.0.0.1:$PORT/postgres?currentSchema=" + currentSchema);
         PostgresqlServer.execute(url, "CREATE SCHEMA %s; CREATE TABLE public.recipes ()".formatted(schema));

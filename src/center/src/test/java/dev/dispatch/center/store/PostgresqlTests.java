@@ -74,6 +74,17 @@ class PostgresqlTests {
     }
 
     @Test
+    void heroesAreFoundBehindANewSchemaOnTheSearchPath() {
+        String url = server.createDatabase();
+        try (Connections pool = connect(url)) {
+            save(migrated(pool));
+            PostgresqlServer.execute(url, "CREATE SCHEMA " + PostgresqlServer.USER);
+
+            assertThat(migrated(pool).find(0, MIA.name())).hasValue(MIA);
+        }
+    }
+
+    @Test
     void heroThatAnotherTableRefersToIsKept() {
         String url = server.createDatabase();
         try (Connections pool = connect(url)) {

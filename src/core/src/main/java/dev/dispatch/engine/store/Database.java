@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** A database with a table of workers. A failure becomes a {@link StoreException}. */
 public abstract class Database {
@@ -36,6 +35,7 @@ public abstract class Database {
 
     final DataSource dataSource;
     private final Supplier<Dialect> dialect;
+    private TableNames names;
 
     /** How long the store and a server wait for each other; zero leaves that to the connections. */
     private final Duration networkTimeout;
@@ -44,20 +44,35 @@ public abstract class Database {
     boolean isImpatient;
 
     /** Does not connect. */
-    protected Database(DataSource dataSource, Dialect dialect, String place) {
-        this(dataSource, () -> dialect, place, Duration.ZERO);
+    protected Database(DataSource dataSource, Dialect dialect, String place, TableNames names) {
+        this(dataSource, () -> dialect, place, names, Duration.ZERO);
     }
 
-    Database(DataSource dataSource, Supplier<Dialect> dialect, String place, Duration networkTimeout) {
+    Database(
+            DataSource dataSource, Supplier<Dialect> dialect, String place, TableNames names, Duration networkTimeout) {
         this.dataSource = dataSource;
         this.dialect = dialect;
         this.place = place;
+        this.names = names;
         this.networkTimeout = networkTimeout;
     }
 
     /** May connect, if no connection has been made yet. */
     final Dialect dialect() {
         return dialect.get();
+    }
+
+    /** Uses the schema that another object has found, or will find. Must be called before the first statement. */
+    final void shareTablesOf(Database other) {
+        names = other.names;
+    }
+
+    /** Adds the schema to the names of the tables, for a connection of the application. Connects if the store has never answered. */
+    final String qualify(String sql) {
+        if (!names.isLocated()) {
+            var unused = query(this::tables);
+        }
+        return names.qualify(dialect(), sql);
     }
 
     /** Whether a save replaces the row {@code old} by {@code next}, as the {@link Upsert} of the table does. */
@@ -101,8 +116,11 @@ public abstract class Database {
         try (Connection connection = dataSource.getConnection();
                 Loan loan = new Loan(connection, connection.getAutoCommit(), replacedTimeout(connection))) {
             loan.begin(networkTimeout);
-            return statements.apply(
-                    new JdbcTemplate(new SingleConnectionDataSource(PostgresqlStatements.on(connection), true)));
+            JdbcTemplate jdbc = new StoreTemplate(connection, sql -> names.qualify(dialect(), sql));
+            if (!names.isLocated()) {
+                names.locate(this, jdbc);
+            }
+            return statements.apply(jdbc);
         } catch (StoreException e) {
             throw e;
         } catch (SQLException | RuntimeException e) {
@@ -276,8 +294,9 @@ public abstract class Database {
         }
     }
 
+    /** All tables in the schema of the store. */
     protected final List<String> tables(JdbcTemplate jdbc) {
-        return jdbc.queryForList(dialect().selectTables(), String.class);
+        return dialect().tables(jdbc, names.locate(this, jdbc));
     }
 
     /** Refuses a damaged table; null checks the whole database. */

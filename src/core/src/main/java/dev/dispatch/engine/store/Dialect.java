@@ -46,8 +46,20 @@ public abstract class Dialect {
     /** Restores the session after {@link #beginWrite} and the end of its transaction. */
     void endWrite(JdbcTemplate jdbc) {}
 
-    /** Selects the names of all tables in the schema of the connection. */
-    abstract String selectTables();
+    /** The names of all tables in a schema. */
+    abstract List<String> tables(JdbcTemplate jdbc, @Nullable String schema);
+
+    /** The schemas in which the connection looks for tables, in that order. */
+    abstract List<String> searchPath(JdbcTemplate jdbc);
+
+    /** The schemas that have all of these tables. Empty in a database whose connections name one schema, as there is nothing to choose. */
+    List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
+        return List.of();
+    }
+
+    String quote(String identifier) {
+        return '"' + identifier.replace("\"", "\"\"") + '"';
+    }
 
     /** An expression for the time of the database, in epoch milliseconds. */
     abstract String now();

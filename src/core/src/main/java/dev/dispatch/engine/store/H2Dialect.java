@@ -24,8 +24,14 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    String selectTables() {
-        return "SELECT LOWER(TABLE_NAME) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = CURRENT_SCHEMA";
+    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+        return jdbc.queryForList(
+                "SELECT LOWER(TABLE_NAME) FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA = ?", String.class, schema);
+    }
+
+    @Override
+    List<String> searchPath(JdbcTemplate jdbc) {
+        return jdbc.queryForList("SELECT CURRENT_SCHEMA", String.class);
     }
 
     @Override

@@ -66,7 +66,7 @@ record HikariConnector(HikariDataSource pool) {
     Connection connect(Duration atMost) throws SQLException {
         long millis = Math.min(pool.getConnectionTimeout(), atMost.toMillis());
         CompletableFuture<Connection> attempt = new CompletableFuture<>();
-        Thread thread = new Thread(() -> connect(attempt), "worker-store-connect");
+        Thread thread = new Thread(() -> connect(attempt, millis), "worker-store-connect");
         thread.setDaemon(true);
         thread.start();
         try {
@@ -88,7 +88,7 @@ record HikariConnector(HikariDataSource pool) {
         }
     }
 
-    private void connect(CompletableFuture<Connection> attempt) {
+    private void connect(CompletableFuture<Connection> attempt, long millis) {
         Connection connection = null;
         try {
             Credentials login = credentials();
@@ -96,7 +96,7 @@ record HikariConnector(HikariDataSource pool) {
             connection = login.getUsername() == null
                     ? driver.getConnection()
                     : driver.getConnection(login.getUsername(), login.getPassword());
-            configure(connection);
+            configure(connection, millis);
             if (attempt.complete(connection)) {
                 return;
             }
@@ -134,7 +134,7 @@ record HikariConnector(HikariDataSource pool) {
                 login.getPassword());
     }
 
-    private void configure(Connection connection) throws SQLException {
+    private void configure(Connection connection, long millis) throws SQLException {
         connection.setAutoCommit(true);
         if (pool.getCatalog() != null) {
             connection.setCatalog(pool.getCatalog());
@@ -144,6 +144,10 @@ record HikariConnector(HikariDataSource pool) {
         }
         if (pool.getConnectionInitSql() != null) {
             try (Statement statement = connection.createStatement()) {
+                // Ends the session of an attempt that was given up. H2 would keep the timeout for all later statements
+                if (!connection.getMetaData().getDatabaseProductName().equals("H2")) {
+                    statement.setQueryTimeout((int) TimeUnit.MILLISECONDS.toSeconds(millis) + 1);
+                }
                 statement.execute(pool.getConnectionInitSql());
             }
         }

@@ -61,8 +61,19 @@ class MysqlDialect extends Dialect {
     }
 
     @Override
-    String selectTables() {
-        return "SELECT table_name FROM information_schema.tables WHERE table_schema = database()";
+    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+        return jdbc.queryForList(
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = ?", String.class, schema);
+    }
+
+    @Override
+    List<String> searchPath(JdbcTemplate jdbc) {
+        return jdbc.queryForList("SELECT database() FROM DUAL WHERE database() IS NOT NULL", String.class);
+    }
+
+    @Override
+    String quote(String identifier) {
+        return '`' + identifier.replace("`", "``") + '`';
     }
 
     /** A comparison of rows is no range to MySQL. With {@code kind = :kind} for all, MariaDB reads each page from the kind's first row. */

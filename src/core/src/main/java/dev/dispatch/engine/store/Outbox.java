@@ -120,10 +120,9 @@ public final class Outbox {
     }
 
     private boolean hasOthers(OutboxRow row) {
-        String select = "SELECT count(*) FROM dispatch_outbox WHERE kind = ? AND name = ?";
+        String select = qualify("SELECT count(*) FROM dispatch_outbox WHERE kind = ? AND name = ?");
         return jdbc.execute((Connection connection) -> {
-            JdbcTemplate primary =
-                    new JdbcTemplate(new SingleConnectionDataSource(PostgresqlStatements.on(connection), true));
+            JdbcTemplate primary = new StoreTemplate(connection, sql -> sql);
             Long others = primary.queryForObject(
                     select, Long.class, row.roster().kind(), row.worker().name());
             return !Objects.equals(others, 0L);
@@ -144,11 +143,19 @@ public final class Outbox {
                 && !(store.dataSource instanceof Connections);
     }
 
-    private static int add(JdbcTemplate jdbc, OutboxRow row) {
+    private String qualify(String sql) {
+        try {
+            return store.qualify(sql);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private int add(JdbcTemplate jdbc, OutboxRow row) {
         Result worker = row.worker();
         byte[] state = Objects.requireNonNull(worker.state());
         return jdbc.update(
-                INSERT,
+                qualify(INSERT),
                 row.roster().kind(),
                 row.roster().key(),
                 worker.name(),

@@ -39,8 +39,21 @@ final class PostgresqlDialect extends Dialect {
     }
 
     @Override
-    String selectTables() {
-        return "SELECT tablename FROM pg_tables WHERE schemaname = current_schema()";
+    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+        return jdbc.queryForList("SELECT tablename FROM pg_tables WHERE schemaname = ?", String.class, schema);
+    }
+
+    @Override
+    List<String> searchPath(JdbcTemplate jdbc) {
+        return jdbc.queryForList("SELECT unnest(current_schemas(false))", String.class);
+    }
+
+    @Override
+    List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
+        return jdbc.queryForList(
+                "SELECT schemaname FROM pg_tables WHERE tablename IN (%s) GROUP BY 1 HAVING count(*) = %s ORDER BY 1"
+                        .formatted(Upsert.join(tables, "'%s'", ", "), tables.size()),
+                String.class);
     }
 
     /**

@@ -34,8 +34,13 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    String selectTables() {
-        return "SELECT name FROM sqlite_master WHERE type = 'table'";
+    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+        return jdbc.queryForList("SELECT name FROM sqlite_master WHERE type = 'table'", String.class);
+    }
+
+    @Override
+    List<String> searchPath(JdbcTemplate jdbc) {
+        return List.of();
     }
 
     @Override

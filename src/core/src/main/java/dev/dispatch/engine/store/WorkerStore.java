@@ -105,6 +105,8 @@ public final class WorkerStore {
                             cluster,
                             InstanceTable.TIMEOUT);
         }
+        beside.shareTablesOf(table);
+        reader.shareTablesOf(table);
         if (!properties.store().initializeSchema()) {
             table.leaveSchemaAlone();
             beside.leaveSchemaAlone();

@@ -39,6 +39,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
 class WorkerTable extends Database implements StoreTable {
 
+    private static final String HISTORY = "dispatch_history";
     private static final List<String> TABLES =
             List.of(TABLE, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
 
@@ -89,7 +90,7 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     WorkerTable(DataSource dataSource, Dialect dialect, String place, String cluster, Duration networkTimeout) {
-        super(dataSource, () -> dialect, place, networkTimeout);
+        super(dataSource, () -> dialect, place, names(cluster), networkTimeout);
         this.cluster = cluster;
         this.application = null;
     }
@@ -99,9 +100,14 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     WorkerTable(ApplicationDatabase database, DataSource connections, String cluster) {
-        super(connections, database::dialect, ApplicationDatabase.PLACE, database.networkTimeout);
+        super(connections, database::dialect, ApplicationDatabase.PLACE, names(cluster), database.networkTimeout);
         this.cluster = cluster;
         this.application = database.bean;
+    }
+
+    private static TableNames names(String cluster) {
+        List<String> all = Stream.concat(TABLES.stream(), Stream.of(HISTORY)).toList();
+        return new TableNames(all, List.of(TABLE), "dispatch_cluster", cluster);
     }
 
     /** Has {@link #open} refuse missing or outdated tables, instead of running scripts. */
@@ -193,9 +199,7 @@ class WorkerTable extends Database implements StoreTable {
     private Schema schema() {
         boolean isReleased = dialect() == Dialect.POSTGRESQL || dialect() == Dialect.SQLITE;
         return new Schema(
-                "workers",
-                "dispatch_history",
-                isReleased ? List.of("workers", "schedules_and_exact_states") : List.of("workers"));
+                "workers", HISTORY, isReleased ? List.of("workers", "schedules_and_exact_states") : List.of("workers"));
     }
 
     /** By the tables: a team that runs the scripts writes no history, and somebody may have dropped a table and left its history. */

@@ -416,8 +416,11 @@ class ApplicationDatabaseTests {
         pool.setDataSource(address);
         WorkerTable table = opened(pool);
         save(table, "Ada");
-        String promoted = database.create(folder);
+        // A failover keeps the name of the schema, which in MySQL is that of the database
+        String promoted =
+                database == TestDatabase.POSTGRESQL ? database.create(folder) : String.valueOf(address.getUrl());
         opened(pool(promoted));
+        sql(promoted).execute("DELETE FROM dispatch_workers");
 
         address.setUrl(promoted);
         String readOnly = database == TestDatabase.POSTGRESQL
