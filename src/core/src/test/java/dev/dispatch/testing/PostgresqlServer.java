@@ -169,6 +169,7 @@ public final class PostgresqlServer {
         assumeTrue(Files.exists(POOLER), "needs Debian's package pgbouncer");
         String database = url.substring(url.lastIndexOf('/') + 1);
         int poolerPort = TestSocketUtils.findAvailableTcpPort();
+        Path users = Files.writeString(folder.resolve("users"), "\"%s\" \"%s\"\n".formatted(USER, PASSWORD));
         Path settings = Files.writeString(
                 folder.resolve("pooler.ini"), """
                 [databases]
@@ -177,10 +178,11 @@ public final class PostgresqlServer {
                 listen_addr = 127.0.0.1
                 listen_port = %d
                 unix_socket_dir =
-                auth_type = any
+                auth_type = scram-sha-256
+                auth_file = %s
                 pool_mode = transaction
                 default_pool_size = 2
-                """.formatted(database, port, USER, PASSWORD, poolerPort));
+                """.formatted(database, port, USER, PASSWORD, poolerPort, users));
         Process process = new ProcessBuilder(asUser(POOLER.toString(), "-q", settings.toString()))
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("pooler.log").toFile())

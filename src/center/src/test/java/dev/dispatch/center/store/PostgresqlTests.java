@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.SimpleTimeZone;
 import java.util.TimeZone;
 import java.util.concurrent.Callable;
@@ -31,9 +32,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.postgresql.ds.PGSimpleDataSource;
+import org.postgresql.Driver;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
 /** Databases and connections of PostgreSQL that are not as a center would make them. */
 class PostgresqlTests {
@@ -173,23 +175,25 @@ class PostgresqlTests {
                 Connections settings = Connections.postgresql(
                         url + "?socketTimeout=7&user=robin&password=wrong", "batman", "sesame")) {
             assertThat(driver(defaults))
-                    .returns(30, PGSimpleDataSource::getSocketTimeout)
-                    .returns("dispatch", PGSimpleDataSource::getApplicationName);
+                    .containsEntry("socketTimeout", "30")
+                    .containsEntry("ApplicationName", "dispatch");
             assertThat(driver(parameters))
-                    .returns(7, PGSimpleDataSource::getSocketTimeout)
-                    .returns("gotham", PGSimpleDataSource::getApplicationName)
-                    .returns("require", PGSimpleDataSource::getSslMode)
-                    .returns("robin", PGSimpleDataSource::getUser)
-                    .returns("a&b", PGSimpleDataSource::getPassword);
+                    .containsEntry("socketTimeout", "7")
+                    .containsEntry("ApplicationName", "gotham")
+                    .containsEntry("sslmode", "require")
+                    .containsEntry("user", "robin")
+                    .containsEntry("password", "a&b");
             assertThat(driver(settings))
-                    .returns(7, PGSimpleDataSource::getSocketTimeout)
-                    .returns("batman", PGSimpleDataSource::getUser)
-                    .returns("sesame", PGSimpleDataSource::getPassword);
+                    .containsEntry("socketTimeout", "7")
+                    .containsEntry("user", "batman")
+                    .containsEntry("password", "sesame");
         }
     }
 
-    private static PGSimpleDataSource driver(Connections pool) {
-        return (PGSimpleDataSource) Objects.requireNonNull(pool.getTargetDataSource());
+    private static Properties driver(Connections pool) {
+        SimpleDriverDataSource source = (SimpleDriverDataSource) Objects.requireNonNull(pool.getTargetDataSource());
+        return Objects.requireNonNull(
+                Driver.parseURL(String.valueOf(source.getUrl()), source.getConnectionProperties()));
     }
 
     @ParameterizedTest

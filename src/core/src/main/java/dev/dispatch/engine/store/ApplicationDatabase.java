@@ -86,11 +86,7 @@ public final class ApplicationDatabase {
                     return recognize(
                             own.isPresent() ? own.get().connect(networkTimeout.multipliedBy(2)) : borrow(pool));
                 } catch (SQLException e) {
-                    boolean isAway = e instanceof SQLTransientException
-                            || e.getSQLState() == null
-                            || AWAY.matcher(e.getSQLState()).matches();
-                    throw new StoreException(
-                            "%s gives no connection: %s".formatted(PLACE, Dialect.message(e)), !isAway);
+                    throw explain(e);
                 }
             }
         };
@@ -133,6 +129,16 @@ public final class ApplicationDatabase {
         if (application instanceof ListableBeanFactory beans) {
             beans.getBeansOfType(JdbcOperations.class, false, true);
         }
+    }
+
+    private static StoreException explain(SQLException failure) {
+        Optional<SQLException> refusal = LoginRefusal.in(failure);
+        boolean isAway = failure instanceof SQLTransientException
+                || failure.getSQLState() == null
+                || AWAY.matcher(failure.getSQLState()).matches();
+        return new StoreException(
+                "%s gives no connection: %s".formatted(PLACE, Dialect.message(refusal.orElse(failure))),
+                refusal.isPresent() || !isAway);
     }
 
     private static DataSource withoutProxies(DataSource source) {

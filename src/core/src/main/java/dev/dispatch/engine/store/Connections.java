@@ -22,8 +22,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
 import org.postgresql.PGProperty;
-import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.FileSystemUtils;
@@ -232,22 +232,22 @@ public final class Connections extends DelegatingDataSource implements AutoClose
                 throw new StartRefusedException(
                         Terms.of("dispatch.store.url=***: must be a URL such as jdbc:postgresql://host:5432/database"));
             }
-            PGSimpleDataSource source = new PGSimpleDataSource();
-            for (PGProperty property : PGProperty.values()) {
-                source.setProperty(property, property.getOrDefault(parameters));
-            }
-            if (user != null) {
-                source.setUser(user);
-            }
-            if (password != null) {
-                source.setPassword(password);
-            }
+            Properties settings = defaults();
+            // A frozen server accepts connections, and then says nothing
+            PGProperty.LOGIN_TIMEOUT.set(settings, PGProperty.CONNECT_TIMEOUT.getOrDefault(parameters));
+            // The driver gets the URL itself, because its plugins have parameters that its DataSource does not know
+            String rest = override(url, settings, PGProperty.USER, user);
+            rest = override(rest, settings, PGProperty.PASSWORD, password);
+            return new SimpleDriverDataSource(new Driver(), rest, settings);
+        }
 
-            if (source.getLoginTimeout() == 0) {
-                source.setLoginTimeout(
-                        source.getConnectTimeout()); // a frozen server accepts connections, and then says nothing
+        /** Sets a parameter if it has a value. Returns the URL without that parameter then, because the driver prefers the URL. */
+        private static String override(String url, Properties settings, PGProperty parameter, @Nullable String value) {
+            if (value == null) {
+                return url;
             }
-            return source;
+            parameter.set(settings, value);
+            return url.replaceAll("(?<=[?&])" + parameter.getName() + "=[^&]*", "");
         }
 
         /** The parameters of a connection to PostgreSQL that the URL can override. */

@@ -126,7 +126,10 @@ final class PostgresqlDialect extends Dialect {
             case "42501", "3F000" -> DENIED;
             case "22023" -> "%s refuses a parameter (%s); check dispatch.store.url";
             case "53100" -> DISK_FULL;
-            default -> null;
+            default ->
+                LoginRefusal.in(failure).isPresent()
+                        ? "%s refuses the login (%s); check dispatch.store.url, dispatch.store.username and dispatch.store.password"
+                        : null;
         };
     }
 }
