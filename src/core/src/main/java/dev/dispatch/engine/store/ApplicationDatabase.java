@@ -62,15 +62,24 @@ public final class ApplicationDatabase {
 
     final Duration networkTimeout;
 
+    private final boolean checksSettings;
+    private final boolean hasOneConnection;
+
     private volatile @Nullable Dialect dialect;
     private volatile long warnedAt = System.nanoTime() - WARNING_PERIOD.toNanos();
 
-    /** Does not connect. */
+    /** Does not connect. The first connection gets an {@link EmbeddedDatabaseCheck}. */
     ApplicationDatabase(DataSource bean) {
-        this(bean, NETWORK_TIMEOUT);
+        this(bean, NETWORK_TIMEOUT, true);
     }
 
+    /** For further connections to a database, without another check. */
     ApplicationDatabase(DataSource bean, Duration networkTimeout) {
+        this(bean, networkTimeout, false);
+    }
+
+    private ApplicationDatabase(DataSource bean, Duration networkTimeout, boolean checksSettings) {
+        this.checksSettings = checksSettings;
         this.bean = bean;
         this.networkTimeout = networkTimeout;
         DataSource pool = withoutProxies(bean);
@@ -79,6 +88,7 @@ public final class ApplicationDatabase {
                 ? HikariConnector.of(pool)
                 : Optional.empty();
         Optional<HikariConnector> own = hikari.filter(HikariConnector::allowsAnotherConnection);
+        this.hasOneConnection = hikari.isPresent() && own.isEmpty();
         this.source = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() {
@@ -186,6 +196,9 @@ public final class ApplicationDatabase {
         try {
             if (dialect == null) {
                 dialect = dialect(connection.getMetaData());
+                if (checksSettings) {
+                    EmbeddedDatabaseCheck.warn(dialect, connection, hasOneConnection);
+                }
             }
             return connection;
         } catch (SQLException | RuntimeException e) {
