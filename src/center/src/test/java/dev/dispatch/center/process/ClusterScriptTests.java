@@ -182,6 +182,8 @@ class ClusterScriptTests {
                 ProcessHandle.of(pid(city)).ifPresent(ProcessHandle::destroy);
                 send(exchange, 202, "{}");
             } else if (exchange.getRequestURI().getPath().equals("/readyz") && loading.contains(city)) {
+                send(exchange, 503, "{}");
+            } else if (exchange.getRequestURI().getPath().equals("/actuator/health/readiness")) {
                 send(exchange, 503, "{\"details\":{\"heroes\":\"not loaded yet: disk full\"}}");
             } else {
                 send(
