@@ -162,17 +162,20 @@ public class Rosters {
 
     /**
      * Whether all rosters have been loaded since this instance started; always true without a store. Until then, this method asks their
-     * owners, and waits for a second at most.
+     * owners, and waits for a second at most. A later answer counts for the next call.
      */
     public boolean wereLoaded() {
         if (stored && !complete) {
-            complete = submit(all(), new RosterQuery.FindPosition())
-                            .toCompletableFuture()
-                            .completeOnTimeout(Map.of(), 1, TimeUnit.SECONDS)
-                            .exceptionally(failure -> Map.of())
-                            .join()
-                            .size()
-                    == all().size();
+            submit(all(), new RosterQuery.FindPosition())
+                    .thenAccept(found -> {
+                        if (found.size() == all().size()) {
+                            complete = true;
+                        }
+                    })
+                    .exceptionally(failure -> null)
+                    .toCompletableFuture()
+                    .completeOnTimeout(null, 1, TimeUnit.SECONDS)
+                    .join();
         }
         return !stored || complete;
     }
