@@ -5,18 +5,28 @@ import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.superhero.CountFormat;
 import dev.dispatch.engine.cluster.InstanceEvent.Left;
 import dev.dispatch.engine.cluster.InstanceEvent.Lost;
+import dev.dispatch.engine.cluster.InstanceEvent.ShutdownRequested;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
 
 /** Logs the lifecycle of this center. Only one center of the cluster logs that another one left or was lost. */
 @Component
-record CenterLog(LocalCenter center) {
+final class CenterLog {
     private static final Logger log = LoggerFactory.getLogger(CenterLog.class);
+
+    private final LocalCenter center;
+    private volatile boolean isShutdownRequested;
+
+    CenterLog(LocalCenter center) {
+        this.center = center;
+    }
 
     @EventListener(ApplicationReadyEvent.class)
     void logReady() {
@@ -45,8 +55,18 @@ record CenterLog(LocalCenter center) {
         log.warn("Lost {}; the other centers take over its superheroes", event.city());
     }
 
+    /** Runs before {@link GracefulExit} begins the shutdown. */
+    @EventListener(ShutdownRequested.class)
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    void noteShutdownRequest() {
+        isShutdownRequested = true;
+    }
+
     @EventListener(ContextClosedEvent.class)
     void logShutdown() {
-        log.info("{} is shutting down; its superheroes move to the other centers", center.city());
+        log.info(
+                "{} is shutting down{}; its superheroes move to the other centers",
+                center.city(),
+                isShutdownRequested ? " on request" : "");
     }
 }

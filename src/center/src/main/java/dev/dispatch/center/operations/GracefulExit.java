@@ -19,7 +19,6 @@ record GracefulExit(ApplicationContext context) {
 
     @EventListener
     void on(InstanceEvent.ShutdownRequested event) {
-        log.info("This center shuts down on request");
         exit(0);
     }
 
