@@ -167,7 +167,10 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     private @Nullable Claim claim(String city) {
         Claim mine = new Claim(hazelcast.getCluster().getLocalMember().getUuid(), "", key.derive(SEAL));
         try {
-            return RETRY.<@Nullable Claim>invoke(() -> claim(city, mine));
+            return RETRY.<@Nullable Claim>invoke(() -> {
+                deleteClaimsOfGoneHosts();
+                return claim(city, mine);
+            });
         } catch (NoDataMemberInClusterException e) {
             throw new StartRefusedException(
                     Terms.of("The other instances were lost while this one joined them; start it again"));
@@ -192,6 +195,18 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
                 return null;
             }
         }
+    }
+
+    /** Each pod has a new name, so the claims of an application would pile up. Centers reuse their cities, and read old claims. */
+    private void deleteClaimsOfGoneHosts() {
+        if (hazelcast.getCluster().getLocalMember().getAttribute(MemberConfig.HOST) == null) {
+            return;
+        }
+        all().forEach((name, claim) -> {
+            if (!mayLive(claim) && cities().remove(name, claim)) {
+                versions().delete(claim.member());
+            }
+        });
     }
 
     /** A member that this one does not know may have joined a moment ago. It is gone only if our list of members is as new as its own. */

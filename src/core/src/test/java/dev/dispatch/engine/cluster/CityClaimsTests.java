@@ -116,9 +116,7 @@ class CityClaimsTests {
 
     @Test
     void applicationIsNamedAfterItsHostAndPortAlsoIfAllCitiesAreTaken() {
-        Config config = config();
-        config.getMemberAttributeConfig().setAttribute(MemberConfig.HOST, "shop-7d9f");
-        HazelcastInstance member = factory.newHazelcastInstance(config);
+        HazelcastInstance member = startPod("shop-7d9f");
         Claim other = claimOfNewMember();
         City.ALL.forEach(city -> member.getMap(CityClaims.MAP).set(city, other));
         String name =
@@ -131,6 +129,27 @@ class CityClaimsTests {
         assertThat(claims(member).claim())
                 .as("on a second machine with that host name")
                 .isEqualTo(name + "-2");
+    }
+
+    @Test
+    void applicationDeletesTheClaimsOfPodsThatAreGone() {
+        HazelcastInstance oldest = startPod("shop-a");
+        String oldestName = claims(oldest).claim();
+        HazelcastInstance gone = startPod("shop-b");
+        claims(gone).claim();
+        gone.shutdown();
+        await().until(() -> oldest.getCluster().getMembers().size() == 1);
+
+        String newestName = claims(startPod("shop-c")).claim();
+
+        assertThat(claims(oldest).all()).containsOnlyKeys(oldestName, newestName);
+        assertThat(oldest.getMap(CityClaims.VERSIONS).size()).isEqualTo(2);
+    }
+
+    private HazelcastInstance startPod(String host) {
+        Config config = config();
+        config.getMemberAttributeConfig().setAttribute(MemberConfig.HOST, host);
+        return factory.newHazelcastInstance(config);
     }
 
     private Claim claimOfNewMember() {
