@@ -85,4 +85,11 @@ final class ForeignKind implements OutboxRelay.Kind {
                 .stream()
                 .allMatch(changes -> changes.waiting() == 0 && !changes.incomplete());
     }
+
+    /** Has the rosters of this instance loaded again when the kind returns, because another application may change their rows meanwhile. */
+    void invalidate() {
+        if (rosters().areStored()) {
+            rosters().retireLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+        }
+    }
 }

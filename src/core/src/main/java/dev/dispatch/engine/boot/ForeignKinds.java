@@ -85,10 +85,14 @@ final class ForeignKinds {
 
     /** Returns whether nothing is left to do until the cluster changes. */
     private boolean step() {
-        boolean isDone = directory.refresh();
+        boolean hasAllAnswers = directory.refresh();
         Map<String, Description> deployed = directory.foreign();
         deployed.values().forEach(this::serve);
         kinds.forEach((name, kind) -> kind.isDeployed = deployed.containsKey(name));
+        if (!hasAllAnswers) {
+            return false; // an instance that has not answered may have a kind that seems gone
+        }
+        boolean isDone = true;
         for (ForeignKind kind : kinds.values()) {
             isDone &= kind.isDeployed || release(kind);
         }
@@ -109,14 +113,18 @@ final class ForeignKinds {
 
     /** Stops serving a kind that has left the cluster. Returns false if the store still lacks changes. */
     private boolean release(ForeignKind kind) {
-        if (kind.rosters().isServed() && kind.flush()) {
+        if (kind.rosters().isServed()) {
+            if (!kind.flush()) {
+                return false;
+            }
             log.info(
                     "No instance has the Worker bean {} any more; its workers wait",
                     kind.runner.kind().name());
             kind.rosters().setServed(false);
             watch.wakeLoops();
         }
-        return !kind.rosters().isServed();
+        kind.invalidate(); // after each change of the cluster, because rosters can move here
+        return true;
     }
 
     /** Starts no more kinds. The caller stops their runners. */

@@ -118,7 +118,16 @@ public class Rosters {
 
     /** Has all rosters of a term up to this one loaded again. */
     public CompletableFuture<Void> retire(long term) {
-        return CompletableFuture.allOf(keys.stream()
+        return retire(keys, term);
+    }
+
+    /** Has the rosters in the partitions of this instance loaded again, whatever their term. */
+    public CompletableFuture<Void> retireLocal() {
+        return retire(local(), Long.MAX_VALUE);
+    }
+
+    private CompletableFuture<Void> retire(Set<Integer> some, long term) {
+        return CompletableFuture.allOf(some.stream()
                 .map(key -> submit(key, new WorkerCommand.Retire(term)).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     }

@@ -285,6 +285,7 @@ public final class StoreLoop {
         Set<RosterId> missing = new HashSet<>(own);
         missing.removeAll(unsaved.keySet());
         if (!isLast && !missing.isEmpty()) {
+            missing.retainAll(rosters.own()); // a kind may have left the cluster during this step
             rosters.load(missing, () -> isStopping);
         }
         loadedAsOf = start;

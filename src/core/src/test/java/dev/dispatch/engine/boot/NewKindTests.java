@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.store.OutboxRelay;
+import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
@@ -53,6 +55,9 @@ class NewKindTests {
     private final JdbcTemplate jdbc = new JdbcTemplate(database);
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();
     private final Queue<String> sent = new ConcurrentLinkedQueue<>();
+
+    @EnableAutoConfiguration
+    static class OtherApplication {}
 
     private class MailWorker implements Worker<String> {
         @Override
@@ -141,11 +146,9 @@ class NewKindTests {
         awaitShare(first);
         assertThat(mails(first).terminate("mail0")).isTrue();
 
-        OutboxRelay.Kind atOld = await().until(
-                        () -> old.getBean(WorkerEngine.class).clusterKinds().get("mails"), Objects::nonNull)
-                .relayed();
+        Rosters atOld = mailRosters(old);
         first.close();
-        await().until(() -> atOld.rosters().own().isEmpty());
+        await().until(() -> atOld.own().isEmpty());
         await().untilAsserted(() -> assertThat(api(old).get().uri(API + "workers"))
                 .hasStatusOk()
                 .bodyText()
@@ -154,6 +157,45 @@ class NewKindTests {
 
         startNew(mails -> MAILS.keySet().forEach(mails::terminate), STORE, STORED);
         assertThat(living()).isEmpty();
+    }
+
+    @Test
+    void kindThatReturnsHasTheChangesThatAnotherApplicationMadeMeanwhile() {
+        ConfigurableApplicationContext old = startOld(STORE, STORED);
+        ConfigurableApplicationContext first = startNew(mails -> mails.enlist(MAILS), STORE, STORED);
+        List<String> waiting = awaitShare(first);
+        Rosters atOld = mailRosters(old);
+        first.close();
+        await().until(() -> !atOld.isServed());
+
+        try (ConfigurableApplicationContext other = startOtherApplication()) {
+            await().untilAsserted(() -> assertThat(sent).hasSize(40));
+            assertThat(mails(other).terminate(waiting.get(0))).isTrue();
+            mails(other).enlist(Map.of("late", "draft"));
+        }
+
+        Workers<String> mails = mails(startNew(unused -> {}, STORE, STORED));
+        old.close();
+        assertThat(mails.stream().map(Status::name)).contains("late").doesNotContain(waiting.get(0));
+        await().until(() -> mails.stream().allMatch(mail -> mail.state().equals("sent draft")));
+        assertThat(sent).hasSize(41).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void oldInstancesSaveTheLastChangesOfANewOneThatCrashes() {
+        ConfigurableApplicationContext old = startOld(STORE);
+        startOld(STORE, "--dispatch.city=second");
+        ConfigurableApplicationContext next = startNew(mails -> mails.enlist(MAILS), STORE);
+        await().until(() -> !sent.isEmpty()
+                && StartAndStopTests.member(next).getPartitionService().isClusterSafe());
+        Rosters atOld = mailRosters(old);
+
+        MAILS.keySet().forEach(mails(next)::terminate);
+        mails(next).enlist(Map.of("last", "draft"));
+        StartAndStopTests.member(next).getLifecycleService().terminate();
+
+        await().until(() -> !atOld.isServed());
+        assertThat(living()).containsExactly("last");
     }
 
     @Test
@@ -202,6 +244,32 @@ class NewKindTests {
                     context.registerBean(ApplicationRunner.class, () -> arguments -> runner.accept(mails(context)));
                 }),
                 settings);
+    }
+
+    /** Another cluster on the same database, which has only the kind "mails". */
+    private ConfigurableApplicationContext startOtherApplication() {
+        int otherPort = FreePorts.first();
+        return start(
+                new SpringApplicationBuilder(OtherApplication.class)
+                        .web(WebApplicationType.NONE)
+                        .registerShutdownHook(false)
+                        .initializers((GenericApplicationContext context) ->
+                                context.registerBean("mails", MailWorker.class, MailWorker::new)),
+                STORE,
+                "--spring.config.name=none",
+                "--dispatch.cluster.name=other-" + otherPort,
+                "--dispatch.cluster.port=" + otherPort,
+                "--dispatch.cluster.members=127.0.0.1:" + otherPort);
+    }
+
+    private static Rosters mailRosters(ConfigurableApplicationContext instance) {
+        return await().until(
+                        () -> instance.getBean(WorkerEngine.class)
+                                .clusterKinds()
+                                .get("mails"),
+                        Objects::nonNull)
+                .relayed()
+                .rosters();
     }
 
     private ConfigurableApplicationContext start(SpringApplicationBuilder application, String... settings) {
