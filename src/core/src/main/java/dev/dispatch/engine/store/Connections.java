@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -237,6 +238,12 @@ public final class Connections extends DelegatingDataSource implements AutoClose
             PGProperty.LOGIN_TIMEOUT.set(settings, PGProperty.CONNECT_TIMEOUT.getOrDefault(parameters));
             // The driver gets the URL itself, because its plugins have parameters that its DataSource does not know
             String rest = override(url, settings, PGProperty.USER, user);
+            // Spring and the driver log the URL at the debug level
+            for (PGProperty secret : List.of(PGProperty.PASSWORD, PGProperty.SSL_PASSWORD)) {
+                if (url.matches(".*[?&]" + secret.getName() + "=.*")) {
+                    rest = override(rest, settings, secret, secret.getOrDefault(parameters));
+                }
+            }
             rest = override(rest, settings, PGProperty.PASSWORD, password);
             return new SimpleDriverDataSource(new Driver(), rest, settings);
         }

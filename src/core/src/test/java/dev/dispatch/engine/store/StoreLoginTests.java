@@ -99,4 +99,16 @@ public class StoreLoginTests {
                         StoreException.class,
                         failure -> assertThat(failure.isPermanent()).isEqualTo(isPermanent));
     }
+
+    /** Spring and the driver log that URL at the debug level. */
+    @Test
+    void driverGetsAUrlWithoutPasswords() throws SQLException {
+        String url =
+                PostgresqlServer.shared().createDatabase() + "?sslpassword=key&password=" + PostgresqlServer.PASSWORD;
+
+        try (Connections connections = Connections.postgresql(url, PostgresqlServer.USER, null);
+                Connection connection = connections.getConnection()) {
+            assertThat(connection.getMetaData().getURL()).doesNotContain("password");
+        }
+    }
 }
