@@ -4,7 +4,6 @@ import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -28,7 +27,6 @@ import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ReflectionUtils;
 
 /** The table {@code dispatch_outbox}, which the application writes in its transactions. Thread-safe. */
 public final class Outbox {
@@ -80,19 +78,29 @@ public final class Outbox {
     public boolean isInTransaction() {
         // In a transaction on another database, Spring also binds a connection to this one, which nobody commits
         return TransactionSynchronizationManager.getResource(application) instanceof ConnectionHolder holder
-                && (!holder.isSynchronizedWithTransaction() || hasBegun(holder));
+                && (!holder.isSynchronizedWithTransaction() || BoundTransactions.hasBegun(holder));
     }
 
-    private static boolean hasBegun(ConnectionHolder holder) {
-        Method isActive =
-                Objects.requireNonNull(ReflectionUtils.findMethod(ConnectionHolder.class, "isTransactionActive"));
-        ReflectionUtils.makeAccessible(isActive); // protected
-        return Boolean.TRUE.equals(ReflectionUtils.invokeMethod(isActive, holder));
+    /** Whether JPA has already ended that transaction, so that nobody would commit another row. */
+    public boolean isTransactionEnded() {
+        return TransactionSynchronizationManager.getResource(application) instanceof ConnectionHolder holder
+                && BoundTransactions.isEndedByJpa(holder);
     }
 
     /** Writes a row in the transaction of this thread. */
     public void add(OutboxRow row) {
         add(jdbc, row);
+    }
+
+    /** Writes and commits a row on the connection of this thread, whose transaction has ended. */
+    public void addAndCommit(OutboxRow row) {
+        jdbc.execute((ConnectionCallback<Connection>) connection -> {
+            add(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), row);
+            if (!connection.getAutoCommit()) {
+                connection.commit();
+            }
+            return connection;
+        });
     }
 
     /** Writes and commits a row if others of its worker are there, and returns whether it did. For a thread without a transaction. */
@@ -101,14 +109,8 @@ public final class Outbox {
             return false;
         }
         if (isAfterOwnTransaction()) {
-            // A second connection could wait for this one
-            return Boolean.TRUE.equals(jdbc.execute((ConnectionCallback<Boolean>) connection -> {
-                add(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), row);
-                if (!connection.getAutoCommit()) {
-                    connection.commit();
-                }
-                return true;
-            }));
+            addAndCommit(row); // a second connection could wait for this one
+            return true;
         }
         try {
             synchronized (this) {

@@ -50,8 +50,13 @@ final class OutboxWriter {
         if (!outbox.isInTransaction()) {
             return false;
         }
-        outbox.add(row);
-        Transactions.afterCommit(new Committed(this, row.roster().key()));
+        if (outbox.isTransactionEnded()) {
+            outbox.addAndCommit(row);
+            wake(row.roster().key());
+        } else {
+            outbox.add(row);
+            Transactions.afterCommit(new Committed(this, row.roster().key()));
+        }
         return true;
     }
 

@@ -3,7 +3,9 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.testing.LoggedWarnings;
@@ -27,6 +29,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.hibernate.event.spi.EventType;
+import org.hibernate.event.spi.PostCommitInsertEventListener;
+import org.hibernate.event.spi.PostInsertEvent;
+import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -73,6 +80,7 @@ class OnCommitTests {
         JPA,
         /** With a pool that has auto-commit off, so nothing is committed by chance. */
         MANUAL_COMMIT,
+        JPA_WITH_MANUAL_COMMIT,
         /** The transactions are on another database than the store. */
         OTHER_DATABASE,
         NO_STORE
@@ -87,11 +95,27 @@ class OnCommitTests {
         long id = System.nanoTime();
 
         transient Runnable onPersisted = () -> {};
+        transient Runnable onCommitted = () -> {};
 
         @PostPersist
         void persisted() {
             onPersisted.run();
         }
+    }
+
+    static class PostCommitListener implements PostCommitInsertEventListener {
+        @Override
+        public boolean requiresPostCommitHandling(EntityPersister persister) {
+            return true;
+        }
+
+        @Override
+        public void onPostInsert(PostInsertEvent event) {
+            ((Visit) event.getEntity()).onCommitted.run();
+        }
+
+        @Override
+        public void onPostInsertCommitFailed(PostInsertEvent event) {}
     }
 
     @EnableAutoConfiguration
@@ -132,10 +156,10 @@ class OnCommitTests {
     @SuppressWarnings("unchecked")
     void start() {
         HikariDataSource pool = pool();
-        pool.setAutoCommit(setup != Setup.MANUAL_COMMIT);
+        pool.setAutoCommit(setup != Setup.MANUAL_COMMIT && setup != Setup.JPA_WITH_MANUAL_COMMIT);
         store = new JdbcTemplate(pool);
         manager = switch (setup) {
-            case JPA -> jpa(pool);
+            case JPA, JPA_WITH_MANUAL_COMMIT -> jpa(pool);
             case OTHER_DATABASE -> new JdbcTransactionManager(pool());
             default -> new JdbcTransactionManager(pool);
         };
@@ -162,9 +186,13 @@ class OnCommitTests {
         factory.setDataSource(pool);
         factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         factory.setManagedTypes(PersistenceManagedTypes.of(Visit.class.getName()));
-        store.execute("CREATE TABLE visits (id BIGINT PRIMARY KEY)");
+        store.execute("CREATE TABLE visits (id BIGINT PRIMARY KEY); COMMIT");
         factory.afterPropertiesSet();
         opened.push(factory::destroy);
+        factory.getNativeEntityManagerFactory()
+                .unwrap(SessionFactoryImplementor.class)
+                .getEventListenerRegistry()
+                .appendListeners(EventType.POST_COMMIT_INSERT, new PostCommitListener());
         return new JpaTransactionManager(Objects.requireNonNull(factory.getObject()));
     }
 
@@ -177,6 +205,16 @@ class OnCommitTests {
 
     private boolean hasOutbox() {
         return setup != Setup.NO_STORE && setup != Setup.OTHER_DATABASE;
+    }
+
+    private boolean isJpa() {
+        return manager instanceof JpaTransactionManager;
+    }
+
+    private void persist(Visit visit) {
+        SharedEntityManagerCreator.createSharedEntityManager(
+                        Objects.requireNonNull(((JpaTransactionManager) manager).getEntityManagerFactory()))
+                .persist(visit);
     }
 
     private void transaction(Propagation propagation, Consumer<TransactionStatus> body) {
@@ -245,7 +283,7 @@ class OnCommitTests {
     void rollbackToASavepointUndoesOnlyLaterChanges() {
         // Spring's manager for Hibernate has no savepoints of its own
         Consumer<Runnable> undone = body -> {
-            if (setup == Setup.JPA) {
+            if (isJpa()) {
                 store.execute("SAVEPOINT point");
                 body.run();
                 store.execute("ROLLBACK TO point");
@@ -331,18 +369,16 @@ class OnCommitTests {
         settle();
         assertThat(Stream.of("BeforeCommit", "AfterCommit", "Early", "Undone").map(this::text))
                 .containsExactly("first", setup == Setup.MANUAL_COMMIT ? null : "first", "completed", null);
-        assertThat(log.toString().contains("called in afterCommit()")).isEqualTo(hasOutbox());
+        assertThat(log.toString().contains("called in afterCommit()")).isEqualTo(hasOutbox() && !isJpa());
     }
 
     @Test
     void changeDuringTheCommitIsMadeWithoutAnError(CapturedOutput log) {
         commit(() -> {
-            if (manager instanceof JpaTransactionManager jpa) {
+            if (isJpa()) {
                 Visit visit = new Visit();
                 visit.onPersisted = () -> enlist("Flushed");
-                SharedEntityManagerCreator.createSharedEntityManager(
-                                Objects.requireNonNull(jpa.getEntityManagerFactory()))
-                        .persist(visit);
+                persist(visit);
             } else {
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                     @Override
@@ -355,6 +391,47 @@ class OnCommitTests {
 
         await().until(() -> turns("Flushed").equals(List.of("first")));
         assertThat(log.toString()).doesNotContain("called in afterCommit()");
+    }
+
+    @Test
+    void changeInAPostCommitListenerOfHibernateIsMade(CapturedOutput log) {
+        assumeTrue(isJpa());
+        Visit visit = new Visit();
+        visit.onPersisted = () -> enlist("Heard");
+        visit.onCommitted = () -> notes.onCommit().put("Heard", new Note("second"));
+
+        commit(() -> persist(visit));
+
+        settle();
+        assertThat(log.toString()).doesNotContain("called in afterCommit()");
+        assertThat(text("Heard")).isEqualTo("second");
+    }
+
+    @Test
+    void changeInAFlushThatFailsIsUndone() {
+        assumeTrue(isJpa());
+        Visit visit = new Visit();
+        visit.onPersisted = () -> {
+            enlist("Unflushed");
+            throw new IllegalStateException("refused");
+        };
+
+        assertThatThrownBy(() -> commit(() -> persist(visit))).hasStackTraceContaining("refused");
+
+        settle();
+        assertThat(text("Unflushed")).isNull();
+    }
+
+    @Test
+    void changeInATransactionThatMustRollBackIsUndone() {
+        transaction(Propagation.REQUIRED, outer -> {
+            transaction(Propagation.REQUIRED, TransactionStatus::setRollbackOnly);
+            enlist("Doomed");
+            outer.setRollbackOnly();
+        });
+
+        settle();
+        assertThat(text("Doomed")).isNull();
     }
 
     @Test
