@@ -19,6 +19,8 @@
         <!-- A program, on which nothing depends -->
         <maven.install.skip>true</maven.install.skip>
         <maven.deploy.skip>true</maven.deploy.skip>
+        <!-- ClusterLifecycleIT and ContainerIT take longest and come first, else one JVM would wait for them at the end -->
+        <failsafe.runOrder>alphabetical</failsafe.runOrder>
     </properties>
 
     <dependencies>
@@ -235,10 +237,6 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-failsafe-plugin</artifactId>
-                <configuration>
-                    <!-- ClusterLifecycleIT and ContainerIT take longest and come first, else one JVM would wait for them at the end -->
-                    <runOrder>alphabetical</runOrder>
-                </configuration>
             </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
