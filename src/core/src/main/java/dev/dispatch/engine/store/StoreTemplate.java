@@ -26,7 +26,8 @@ final class StoreTemplate extends JdbcTemplate {
     }
 
     @Override
-    public int[] batchUpdate(String sql, List<? extends Object[]> rows) {
+    @SuppressWarnings({"rawtypes", "unchecked"}) // the type argument differs between versions of Spring 7
+    public int[] batchUpdate(String sql, List rows) {
         return IntStream.iterate(0, from -> from < rows.size(), from -> from + BATCH_ROWS)
                 .flatMap(from -> IntStream.of(
                         super.batchUpdate(sql, rows.subList(from, Math.min(from + BATCH_ROWS, rows.size())))))
