@@ -267,9 +267,10 @@ final class WorkerEngine
     /** So that a runner of the application finds its workers, however many there are. */
     private void awaitLoaded(WorkerStore opened) {
         opened.awaitLoaded();
-        // After a full stop, the instance that started first loads all workers
+        // Other instances may still load: all workers after a full stop, or their share of a new kind
         long start = System.nanoTime();
-        while (instances().self().state() == Instance.State.JOINING
+        while ((instances().self().state() == Instance.State.JOINING
+                        || opened.status().isProgressing(System.nanoTime()))
                 && System.nanoTime() - start < START.toNanos()
                 && !clients.values().stream()
                         .allMatch(client -> client.rosters().wereLoaded())) {

@@ -61,7 +61,7 @@ public final class StoreStatus {
     }
 
     /** Whether the store answers, and has made progress lately. */
-    boolean isProgressing(long now) {
+    public boolean isProgressing(long now) {
         return failure == null && !isLongAgo(keptUpAt, now);
     }
 

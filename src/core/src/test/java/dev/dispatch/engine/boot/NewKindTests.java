@@ -12,13 +12,18 @@ import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,6 +40,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -135,6 +141,39 @@ class NewKindTests {
         await().untilAsserted(() -> assertThat(sent).hasSize(79).doesNotHaveDuplicates());
         await().untilAsserted(() ->
                 assertThat(mails.find(waiting.get(0)).map(Status::state)).contains("sent letter"));
+    }
+
+    @Test
+    void runnerWaitsUntilASlowOldInstanceHasLoadedTheNewKind() {
+        CompletableFuture<Boolean> loads = new CompletableFuture<>();
+        AtomicBoolean isSlow = new AtomicBoolean();
+        DataSource slow = new DelegatingDataSource(database) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                if (isSlow.get() && Thread.currentThread().getName().equals("worker-store")) {
+                    loads.join();
+                }
+                return super.getConnection();
+            }
+        };
+        ConfigurableApplicationContext old = start(
+                DeviceApplication.builder(port)
+                        .initializers(context -> context.getBeanFactory().registerSingleton("slow", slow)),
+                STORE,
+                "--dispatch.store.data-source=slow");
+        isSlow.set(true);
+        AtomicBoolean hasRun = new AtomicBoolean();
+
+        var next = CompletableFuture.supplyAsync(() -> startNew(mails -> hasRun.set(true), STORE));
+        try {
+            mailRosters(old);
+            await().during(Duration.ofSeconds(5)).failFast(hasRun::get).untilFalse(hasRun);
+        } finally {
+            loads.complete(true);
+            next.join();
+        }
+
+        assertThat(mails(next.join()).enlist(MAILS)).isEqualTo(MAILS.size());
     }
 
     @Test
