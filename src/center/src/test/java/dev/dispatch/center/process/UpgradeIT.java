@@ -155,8 +155,7 @@ class UpgradeIT {
         HeroSnapshot before = api.census();
         assertThat(before.heroes()).containsOnlyKeys(living);
         // No turn is missing when all that were due at the first census are taken
-        await().until(() -> api.census().heroes().values().stream()
-                .allMatch(hero -> hero.nextTurnAt().isAfter(before.at().plus(INTERVAL))));
+        awaitTurnsUpTo(before.at().plus(INTERVAL), api);
 
         HeroSnapshot after = api.census();
         Instant latest = Instant.now().plus(INTERVAL.multipliedBy(2));
@@ -165,5 +164,20 @@ class UpgradeIT {
                 .as("heroes that are ahead of the time, or whose state is not that of their turns")
                 .filteredOn(hero -> hero.nextTurnAt().isAfter(latest) || !hero.isReplayOf(RULES))
                 .isEmpty();
+    }
+
+    /** After a quick restart, heroes repeat all turns since their rows were saved. So only the time without progress has a limit. */
+    private static void awaitTurnsUpTo(Instant time, CenterApi api) {
+        Instant reached = Instant.MIN;
+        while (!reached.isAfter(time)) {
+            reached = await().until(() -> earliestDeadline(api), reached::isBefore);
+        }
+    }
+
+    private static Instant earliestDeadline(CenterApi api) {
+        return api.census().heroes().values().stream()
+                .map(Hero::nextTurnAt)
+                .min(Instant::compareTo)
+                .orElseThrow();
     }
 }
