@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.testing.LoggedWarnings;
@@ -211,7 +210,22 @@ class OnCommitTests {
         return manager instanceof JpaTransactionManager;
     }
 
+    /** Without JPA, a synchronization runs the callbacks of the entity. */
     private void persist(Visit visit) {
+        if (!isJpa()) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void beforeCommit(boolean readOnly) {
+                    visit.onPersisted.run();
+                }
+
+                @Override
+                public void afterCompletion(int status) {
+                    visit.onCommitted.run();
+                }
+            });
+            return;
+        }
         SharedEntityManagerCreator.createSharedEntityManager(
                         Objects.requireNonNull(((JpaTransactionManager) manager).getEntityManagerFactory()))
                 .persist(visit);
@@ -394,8 +408,7 @@ class OnCommitTests {
     }
 
     @Test
-    void changeInAPostCommitListenerOfHibernateIsMade(CapturedOutput log) {
-        assumeTrue(isJpa());
+    void changeInAPostCommitListenerIsMade(CapturedOutput log) {
         Visit visit = new Visit();
         visit.onPersisted = () -> enlist("Heard");
         visit.onCommitted = () -> notes.onCommit().put("Heard", new Note("second"));
@@ -409,7 +422,6 @@ class OnCommitTests {
 
     @Test
     void changeInAFlushThatFailsIsUndone() {
-        assumeTrue(isJpa());
         Visit visit = new Visit();
         visit.onPersisted = () -> {
             enlist("Unflushed");
