@@ -6,6 +6,7 @@ import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,14 +18,28 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** Invalid requests get a helpful problem and leave no trace in the log. */
 @CenterTest
 @ExtendWith(OutputCaptureExtension.class)
-record BadInputTests(Visitor program) {
+class BadInputTests {
     /** Stands for itself in the tables: one character more than names and searches may have. */
     private static final String LONG = "a".repeat(65);
+
+    private final Visitor program;
+    private int loggedBefore;
+
+    BadInputTests(Visitor program) {
+        this.program = program;
+    }
+
+    /** If this class runs first, its output begins with the start of the center. */
+    @BeforeEach
+    void markLog(CapturedOutput output) {
+        loggedBefore = output.getAll().length();
+    }
 
     @AfterEach
     void nothingIsLogged(CapturedOutput output) {
         // The simulated network of an earlier test can still log
-        assertThat(output.getAll().replaceAll(".*mocknetwork.*", "")).doesNotContain("ERROR", "WARN", "\tat ");
+        assertThat(output.getAll().substring(loggedBefore).replaceAll(".*mocknetwork.*", ""))
+                .doesNotContain("ERROR", "WARN", "\tat ");
     }
 
     @ParameterizedTest
