@@ -63,6 +63,8 @@ public class Instances {
     private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long holders) {}
 
     private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
+    private volatile Gate gate = Gate.OPEN;
+
     private volatile Supplier<Mandate> quorum = () -> Mandate.ALWAYS;
 
     Instances(
@@ -225,6 +227,25 @@ public class Instances {
 
     public LocalInstance self() {
         return self;
+    }
+
+    /** Must be called before the start. */
+    public void setGate(Gate gate) {
+        this.gate = gate;
+    }
+
+    public Gate gate() {
+        return gate;
+    }
+
+    /** See {@link Gate#permit}. */
+    public Permit permit() {
+        return gate.permit();
+    }
+
+    /** The time of the cluster, in epoch milliseconds. */
+    public long clusterTime() {
+        return clock.millis();
     }
 
     /** Has a quorum decide whether this instance may act; to be called before the start. */
