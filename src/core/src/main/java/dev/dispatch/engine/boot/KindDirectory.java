@@ -10,7 +10,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.quorum.Questions;
+import dev.dispatch.engine.membership.Questions;
 import dev.dispatch.engine.turn.WorkerKind;
 import java.time.Duration;
 import java.util.HashMap;

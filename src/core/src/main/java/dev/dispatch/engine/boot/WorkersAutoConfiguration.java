@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.MicrometerMeters;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.quorum.Overview;
+import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.engine.settings.StartRefusedException;

@@ -9,7 +9,7 @@ import static org.springframework.web.servlet.function.RequestPredicates.path;
 
 import dev.dispatch.engine.cluster.DrainRefusedException;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.quorum.Overview;
+import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;

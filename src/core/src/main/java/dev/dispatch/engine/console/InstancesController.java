@@ -6,7 +6,7 @@ import static org.springframework.http.HttpStatus.NOT_FOUND;
 
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.quorum.Overview;
+import dev.dispatch.engine.membership.Overview;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.springframework.web.server.ResponseStatusException;

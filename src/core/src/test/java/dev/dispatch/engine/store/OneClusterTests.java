@@ -73,7 +73,7 @@ class OneClusterTests {
         return ItemApplication.on(TestDatabase.connect(url))
                 .web(WebApplicationType.NONE)
                 .initializers((ConfigurableApplicationContext context) -> contexts.add(context))
-                .properties("dispatch.cluster.name=shop", "logging.level.dev.dispatch.engine.quorum=info");
+                .properties("dispatch.cluster.name=shop", "logging.level.dev.dispatch.engine.membership=info");
     }
 
     private CompletableFuture<ConfigurableApplicationContext> startBeside(String url, String... settings) {

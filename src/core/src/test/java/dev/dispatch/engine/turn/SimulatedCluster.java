@@ -2,7 +2,7 @@ package dev.dispatch.engine.turn;
 
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.quorum.Peers.Peer;
+import dev.dispatch.engine.membership.Peers.Peer;
 import dev.dispatch.engine.registry.protocol.RosterCommand.LoadRoster;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MergeRoster;
 import dev.dispatch.engine.roster.Roster;

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Mandate;
-import dev.dispatch.engine.quorum.Heartbeat;
-import dev.dispatch.engine.quorum.Peers;
-import dev.dispatch.engine.quorum.Quorum;
+import dev.dispatch.engine.membership.Heartbeat;
+import dev.dispatch.engine.membership.Peers;
+import dev.dispatch.engine.membership.Quorum;
 import dev.dispatch.engine.registry.protocol.WorkerCommand.Retire;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.Voters;

@@ -1,8 +1,8 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.quorum.Peers.Stance;
+import dev.dispatch.engine.membership.Peers.Stance;
 import dev.dispatch.engine.store.InstanceTable.Voters;
 import java.util.ArrayList;
 import java.util.List;

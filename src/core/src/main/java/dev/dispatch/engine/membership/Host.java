@@ -1,4 +1,4 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.store.InstanceTable.Identity;

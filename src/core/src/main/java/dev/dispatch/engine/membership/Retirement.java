@@ -1,4 +1,4 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 /**
  * Tells which rosters an instance must retire if it was left out. They lack what the others have done meanwhile. The store has that, even if

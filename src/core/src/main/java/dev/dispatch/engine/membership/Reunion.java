@@ -1,4 +1,4 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import java.time.Duration;
 import java.util.List;

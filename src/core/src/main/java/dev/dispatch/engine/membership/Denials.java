@@ -1,4 +1,4 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.util.List;

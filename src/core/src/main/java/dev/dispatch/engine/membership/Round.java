@@ -1,6 +1,6 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
-import dev.dispatch.engine.quorum.Peers.Stance;
+import dev.dispatch.engine.membership.Peers.Stance;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

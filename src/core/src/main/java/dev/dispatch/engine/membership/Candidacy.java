@@ -1,4 +1,4 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
@@ -10,7 +10,7 @@ import dev.dispatch.engine.cluster.member.Directory;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
-import dev.dispatch.engine.quorum.Peers.Stance;
+import dev.dispatch.engine.membership.Peers.Stance;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;

@@ -1,8 +1,8 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import dev.dispatch.engine.cluster.Mandate;
-import dev.dispatch.engine.quorum.Peers.Peer;
-import dev.dispatch.engine.quorum.Peers.Stance;
+import dev.dispatch.engine.membership.Peers.Peer;
+import dev.dispatch.engine.membership.Peers.Stance;
 import dev.dispatch.engine.store.InstanceTable.Voters;
 import java.time.Duration;
 import java.util.HashSet;

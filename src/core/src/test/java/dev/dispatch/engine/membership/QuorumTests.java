@@ -1,9 +1,9 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.quorum.Peers.Peer;
-import dev.dispatch.engine.quorum.Peers.Stance;
+import dev.dispatch.engine.membership.Peers.Peer;
+import dev.dispatch.engine.membership.Peers.Stance;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.Voters;
 import dev.dispatch.engine.store.SimulatedTable;

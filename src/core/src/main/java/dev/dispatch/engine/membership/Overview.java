@@ -1,4 +1,4 @@
-package dev.dispatch.engine.quorum;
+package dev.dispatch.engine.membership;
 
 import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 
