@@ -8,6 +8,8 @@ dispatch:
     type: ${dispatch.store:}
     # Without any setting of CenterProperties.Store, Spring would try to make one of the value of DISPATCH_STORE
     accept-rules: false
+    # The default of the engine is only for applications
+    acknowledge: memory
     url: ${spring.datasource.url:}
     username: ${spring.datasource.username:}
     password: ${spring.datasource.password:}

@@ -11,6 +11,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Parameter;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -174,6 +175,7 @@ class DocumentationTest {
         Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
         settings.putAll(settings("dispatch", CenterProperties.class));
         settings.keySet().removeAll(List.of("dispatch.store.data-source", "dispatch.store.initialize-schema"));
+        settings.put("dispatch.store.acknowledge", "memory"); // from its application.yaml
 
         assertThat(documentedSettings("center/configuration.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }

@@ -35,6 +35,18 @@ class SettingsConfiguration {
         return beans -> UnknownSettings.warnInProgram(beans.getBean(Environment.class), own);
     }
 
+    /** A center would else treat prefer-stored as memory, and lose what the operator takes for stored. */
+    @Bean
+    static BeanFactoryPostProcessor acknowledgeCheck() {
+        String setting = "dispatch.store.acknowledge";
+        return beans -> {
+            String value = beans.getBean(Environment.class).getProperty(setting, "");
+            if (!value.strip().matches("(?i)(memory|stored)?")) {
+                throw new InvalidSettingsException(setting, value, "must be one of memory, stored");
+            }
+        };
+    }
+
     /** If one record of settings is invalid, the same line reports the other one, too. */
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor allViolations(Environment environment) {

@@ -66,6 +66,7 @@ class StartFailureReporterTests {
                     dispatch.cluster.port=0                  | DISPATCH_CLUSTER_PORT=0: must be greater than or equal to 1
                     dispatch.cluster.port=65536              | DISPATCH_CLUSTER_PORT=65536: must be less than or equal to 65535
                     dispatch.cluster.backups=-1              | DISPATCH_CLUSTER_BACKUPS=-1: must be greater than or equal to 0
+                    dispatch.store.acknowledge=prefer-stored | DISPATCH_STORE_ACKNOWLEDGE=prefer-stored: must be one of memory, stored
                     dispatch.cluster.backups=7               | DISPATCH_CLUSTER_BACKUPS=7: must be less than or equal to 6
                     dispatch.cluster.minimum-centers=0       | DISPATCH_CLUSTER_MINIMUM_CENTERS=0: must be greater than or equal to 1
                     dispatch.cluster.minimum-centers=1001    | DISPATCH_CLUSTER_MINIMUM_CENTERS=1001: must be less than or equal to 1000

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.boot;
 
-import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.observation.StoreHealth;
 import java.time.Duration;
@@ -9,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -74,11 +74,7 @@ final class DispatchHealthIndicator
     }
 
     private Health cluster(Instances instances) {
-        String trouble = !instances.areEnough() && instances.self().state() != Instance.State.JOINING
-                ? instances.shortage()
-                : instances.mandate().isDenied()
-                        ? instances.mandate().reason()
-                        : engine.alone().warning();
+        String trouble = Optional.ofNullable(instances.trouble()).orElseGet(engine.alone()::warning);
         return status(trouble == null)
                 .withDetail("instance", instances.self().city())
                 .withDetail("state", instances.self().state().name())

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
@@ -268,6 +269,16 @@ public class Instances {
         return minimum == 1
                 ? Terms.of("All remaining instances are drained")
                 : Terms.of("Fewer than %d instances are active").formatted(minimum);
+    }
+
+    /** Why this instance may not act, in the words of log, health and console; null if it may. */
+    public @Nullable String trouble() {
+        Permit permit = permit();
+        if (!permit.isGranted()) {
+            return permit.reason();
+        }
+        // An instance that still joins does not count yet
+        return areEnough() || self.state() == Instance.State.JOINING ? null : shortage();
     }
 
     /** The instances that take the workers of this one when it shuts down: the other active ones, or else a drained one, which resumes. */

@@ -122,7 +122,7 @@ public record DispatchProperties(
      * @param url a PostgreSQL database
      * @param username of the database
      * @param password of the database
-     * @param acknowledge when a change is answered
+     * @param acknowledge when a call that changes a worker returns; without a store, always when the backups have the change
      * @param dataSource the name of the application's DataSource bean; by default the primary or only one
      * @param initializeSchema whether Dispatch creates and upgrades the tables of workers
      */
@@ -132,7 +132,7 @@ public record DispatchProperties(
             @Nullable String url,
             @Nullable String username,
             @Nullable String password,
-            @DefaultValue("memory") Acknowledge acknowledge,
+            @DefaultValue("prefer-stored") Acknowledge acknowledge,
             @Nullable String dataSource,
             @DefaultValue("true") boolean initializeSchema) {
 
@@ -158,9 +158,13 @@ public record DispatchProperties(
         NONE
     }
 
-    /** A change is answered when the owner and its backups have it in memory, or when it is stored as well. */
+    /** When a call that changes a worker returns, if there is a store. */
     public enum Acknowledge {
+        /** When the backups have the change. */
         MEMORY,
+        /** When the store has the change. While the store is away, when the backups have it. Only for applications. */
+        PREFER_STORED,
+        /** When the store has the change. While the store is away, calls are refused. */
         STORED
     }
 }

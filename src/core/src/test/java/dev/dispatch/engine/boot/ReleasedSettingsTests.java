@@ -2,6 +2,7 @@ package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -18,6 +19,9 @@ import org.springframework.web.servlet.function.RouterFunction;
 class ReleasedSettingsTests {
     private static final String KIND = "dispatch.workers.devices.";
 
+    /** The changelog names each of these. */
+    private static final Map<String, String> CHANGED_DEFAULTS = Map.of("dispatch.store.acknowledge", "prefer-stored");
+
     private final WebApplicationContextRunner application =
             new WebApplicationContextRunner().withUserConfiguration(UnstartedApplication.class);
 
@@ -27,8 +31,15 @@ class ReleasedSettingsTests {
             delimiter = '|',
             numLinesToSkip = 1)
     void releasedSettingKeepsNameAndDefault(String name, @Nullable String byDefault, String other) {
-        application.run(context -> assertValue(context, name, byDefault));
+        application.run(context -> assertValue(context, name, CHANGED_DEFAULTS.getOrDefault(name, byDefault)));
         application.withPropertyValues(name + "=" + other).run(context -> assertValue(context, name, other));
+    }
+
+    @Test
+    void formerDefaultCanStillBeChosen() {
+        application
+                .withPropertyValues("dispatch.store.acknowledge=memory")
+                .run(context -> assertValue(context, "dispatch.store.acknowledge", "memory"));
     }
 
     @Test
