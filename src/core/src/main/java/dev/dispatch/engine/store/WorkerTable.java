@@ -11,7 +11,6 @@ import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.WorkerRow.QueryableJson;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,10 +38,6 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 /** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
 class WorkerTable extends Database implements StoreTable {
 
-    private static final String HISTORY = "dispatch_history";
-    private static final List<String> TABLES =
-            List.of(TABLE, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
-
     // The size of a batch, as far as the largest state allows
     private static final int BATCH_BYTES = 32 << 20;
     private static final int MIN_BATCH = 500;
@@ -66,6 +61,7 @@ class WorkerTable extends Database implements StoreTable {
 
     private final String cluster;
 
+    private final WorkerSchema schema = new WorkerSchema(this);
     private final EndedRows ended = new EndedRows(this);
 
     /** The kinds of this application, until the table has been checked for others. */
@@ -76,7 +72,6 @@ class WorkerTable extends Database implements StoreTable {
     /** As of {@link #acquire}. */
     private Mandate held = Mandate.ALWAYS;
 
-    private boolean initializesSchema = true;
     private boolean wasOpened;
 
     /** A row that ended before this time is only there to be found. It changes once a minute, and so does the statement of a save. */
@@ -90,7 +85,7 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     WorkerTable(DataSource dataSource, Dialect dialect, String place, String cluster, Duration networkTimeout) {
-        super(dataSource, () -> dialect, place, names(cluster), networkTimeout);
+        super(dataSource, () -> dialect, place, WorkerSchema.names(cluster), networkTimeout);
         this.cluster = cluster;
         this.application = null;
     }
@@ -100,19 +95,19 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     WorkerTable(ApplicationDatabase database, DataSource connections, String cluster) {
-        super(connections, database::dialect, ApplicationDatabase.PLACE, names(cluster), database.networkTimeout);
+        super(
+                connections,
+                database::dialect,
+                ApplicationDatabase.PLACE,
+                WorkerSchema.names(cluster),
+                database.networkTimeout);
         this.cluster = cluster;
         this.application = database.bean;
     }
 
-    private static TableNames names(String cluster) {
-        List<String> all = Stream.concat(TABLES.stream(), Stream.of(HISTORY)).toList();
-        return new TableNames(all, List.of(TABLE), "dispatch_cluster", cluster);
-    }
-
     /** Has {@link #open} refuse missing or outdated tables, instead of running scripts. */
     void leaveSchemaAlone() {
-        initializesSchema = false;
+        schema.leaveAlone();
     }
 
     @Override
@@ -122,23 +117,18 @@ class WorkerTable extends Database implements StoreTable {
 
     @Override
     public void open() {
-        int version = query(this::version);
+        int version = schema.version();
         if (version > 0 && !wasOpened) {
             requireSound(TABLE); // not the tables of the application
             requireExact();
         }
-        if (version < schema().latest()) {
-            upgrade(version);
-        }
+        schema.upgradeFrom(version);
         wasOpened = true;
     }
 
     /** Only creates or upgrades the tables. */
     void createMissing() {
-        int version = query(this::version);
-        if (version < schema().latest()) {
-            upgrade(version);
-        }
+        schema.upgradeFrom(schema.version());
     }
 
     /** Has a quorum decide whether this instance may load and save. */
@@ -193,43 +183,6 @@ class WorkerTable extends Database implements StoreTable {
             throw new StoreException.Superseded();
         }
         return held;
-    }
-
-    /** The first script has all tables, except in the databases that released versions know. */
-    private Schema schema() {
-        boolean isReleased = dialect() == Dialect.POSTGRESQL || dialect() == Dialect.SQLITE;
-        return new Schema(
-                "workers", HISTORY, isReleased ? List.of("workers", "schedules_and_exact_states") : List.of("workers"));
-    }
-
-    /** By the tables: a team that runs the scripts writes no history, and somebody may have dropped a table and left its history. */
-    private int version(JdbcTemplate jdbc) {
-        Schema schema = schema();
-        List<String> tables = tables(jdbc);
-        if (tables.contains(schema.history())) {
-            schema.version(this, jdbc); // refuses a newer one
-        }
-        return !tables.contains(TABLE) ? 0 : tables.containsAll(TABLES) ? schema.latest() : schema.latest() - 1;
-    }
-
-    private void upgrade(int version) {
-        String scripts = String.join(" and ", schema().after(version, dialect()));
-        String refusal = "%s has %s tables of Dispatch, and %s; run %s, which the jar of Dispatch contains";
-        String state = version == 0 ? "missing" : "outdated";
-        if (!initializesSchema) {
-            throw new StoreException(
-                    refusal.formatted(place, state, "dispatch.store.initialize-schema is false", scripts), true);
-        }
-        try {
-            schema().upgrade(this, this::version);
-        } catch (StoreException e) {
-            if (e.getCause() instanceof SQLException cause
-                    && Dialect.DENIED.equals(dialect().remedy(cause))) {
-                String reason = "this user may not create them (%s)".formatted(Dialect.message(cause));
-                throw new StoreException(refusal.formatted(place, state, reason, scripts), true, cause);
-            }
-            throw e;
-        }
     }
 
     /** Has {@link #maintain} keep the ended workers of each kind for its time, and warn once of the workers of other kinds. */
