@@ -42,8 +42,8 @@ final class BenchOptions {
             split = ",",
             paramLabel = "PEER",
             description =
-                    "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch, await-store, stored"
-                            + " (also acknowledge=stored), tls, db-scheduler, jobrunr.")
+                    "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
+                            + " memory (acknowledge=memory), await-store, stored (await-store and acknowledge=stored), tls, db-scheduler, jobrunr.")
     private List<String> peers = new ArrayList<>();
 
     @Mixin

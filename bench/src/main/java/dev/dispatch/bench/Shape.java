@@ -18,11 +18,12 @@ import java.util.List;
  */
 record Shape(String name, String title, List<String> peers, List<String> columns, List<Workload> workloads) {
 
-    /** All but the last two are Dispatch. */
-    static final List<String> PEERS = List.of("dispatch", "await-store", "stored", "tls", "db-scheduler", "jobrunr");
+    /** All but the last two are Dispatch. The first has its defaults, so its calls are durable where it has a store. */
+    static final List<String> PEERS =
+            List.of("dispatch", "memory", "await-store", "stored", "tls", "db-scheduler", "jobrunr");
 
     private static final String TURNS = "turns cpu cores database compilers p50 p99 latest";
-    private static final String ONE_TIME_PEERS = "dispatch await-store stored db-scheduler jobrunr";
+    private static final String ONE_TIME_PEERS = "dispatch memory await-store stored db-scheduler jobrunr";
 
     static final List<Shape> ALL = List.of(
             of(

@@ -45,6 +45,7 @@ final class WorkersScenario extends Scenario {
             new Column("bytes", "bytes per worker", 0));
 
     private static final Map<String, String> PEER_OPTIONS = Map.of(
+            "memory", "-Ddispatch.store.acknowledge=memory",
             "await-store", "-Ddispatch.workers.devices.await-store=true",
             "stored", "-Ddispatch.workers.devices.await-store=true -Ddispatch.store.acknowledge=stored",
             "tls", "-Ddispatch.cluster.tls=true -Ddispatch.password=only-for-the-benchmark");
