@@ -94,20 +94,22 @@ class ContainerIT {
     @Test
     void killedCenterIsTakenOverBeforeHeartbeatTimeout() {
         Set<String> others = othersThan(centers.get(2));
-        long timeouts = heartbeatTimeouts();
+        List<String> earlier = heartbeatTimeouts();
 
         centers.get(2).kill();
 
         soon().until(() -> allGoOnAt(others));
-        assertThat(heartbeatTimeouts()).isEqualTo(timeouts);
+        assertThat(heartbeatTimeouts()).isEqualTo(earlier);
         assertNothingLost();
     }
 
-    private long heartbeatTimeouts() {
-        return centers.stream()
-                .flatMap(center -> center.getLogs().lines())
+    /** Reads only the log of the oldest center, because that center removes members. */
+    private List<String> heartbeatTimeouts() {
+        return centers.get(0)
+                .getLogs()
+                .lines()
                 .filter(line -> line.contains("has not sent any heartbeats"))
-                .count();
+                .toList();
     }
 
     @Test

@@ -12,6 +12,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.nio.Connection;
+import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +57,28 @@ class MemberLossTests {
 
         other.getLifecycleService().terminate();
         await().until(() -> member.getCluster().getMembers().size() == 1);
+    }
+
+    /** The relay keeps listening, so only the listener of this test sees the port close. */
+    @Test
+    void killedMemberIsSuspectedIfItsPortOutlastsItsConnection() throws IOException {
+        HazelcastInstance member = start(MINUTE, HOUR);
+        try (Relay relay = new Relay(members.port() + 1)) {
+            HazelcastInstance other = members.start(LoopbackMembers.advertising(
+                    members.config(Map.of()).setProperty("hazelcast.max.no.heartbeat.seconds", "" + HOUR),
+                    relay.address()));
+            Address address = other.getCluster().getLocalMember().getAddress();
+            ServerConnection lost = Objects.requireNonNull(connections(member).get(address));
+            other.getLifecycleService().terminate();
+            await().until(() -> connections(member).get(address) == null);
+            assertThat(member.getCluster().getMembers()).hasSize(2);
+            AtomicInteger probes = new AtomicInteger();
+
+            new LostConnectionListener(Accessors.getNode(member), any -> probes.incrementAndGet() <= 2)
+                    .connectionRemoved(lost);
+
+            await().until(() -> member.getCluster().getMembers().size() == 1);
+        }
     }
 
     private static boolean isAnother(Connection lost, @Nullable Connection found) {
