@@ -90,6 +90,7 @@ class WorkersAutoConfiguration {
                 "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
         context.registerBean(Meters.class, () -> hasMicrometer ? MicrometerMeters.of(application) : Meters.NONE);
         context.registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
+        context.registerBean(ShortageLog.class);
         context.registerBean(
                 "description",
                 MemberConfigCustomizer.class,

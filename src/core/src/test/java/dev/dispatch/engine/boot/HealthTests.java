@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +23,8 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -110,10 +114,17 @@ class HealthTests {
     }
 
     @Test
-    void tooFewInstancesAreAtRiskAndOnlyAnEndedMemberIsDown() {
-        try (var application = start("--dispatch.cluster.minimum-centers=2")) {
+    @ExtendWith(OutputCaptureExtension.class)
+    void tooFewInstancesAreAtRiskAndOnlyAnEndedMemberIsDown(CapturedOutput log) {
+        try (var application =
+                start("--dispatch.cluster.minimum-centers=2", "--logging.level.dev.dispatch.worker=warn")) {
+            String reason = "Fewer than 2 instances are active";
             await().until(() -> at(application, "/status").equals("AT_RISK"));
-            assertThat(at(application, "/details/cluster/trouble")).isEqualTo("Fewer than 2 instances are active");
+            assertThat(at(application, "/details/cluster/trouble")).isEqualTo(reason);
+            await().untilAsserted(() -> assertThat(log).containsOnlyOnce(reason));
+            Overview.View console =
+                    application.getBean(WorkerEngine.class).overview().read();
+            assertThat(console.centers()).extracting(Overview.Insider::trouble).containsExactly(reason);
             assertProbesPass(application);
 
             UnstartedApplication.engine(application)
