@@ -8,6 +8,7 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberPromotion;
+import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.cluster.member.Retry;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -68,11 +69,14 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     /** Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is free. */
     String claim() {
         ProcessShutdown.requireNone();
+        String city = properties.city();
+        if (isPostponed()) {
+            return city != null ? city : defaultNames().findFirst().orElseThrow();
+        }
         // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
-        if (hazelcast.getCluster().getMembers().stream().allMatch(Member::isLiteMember)) {
+        if (!MemberReset.isEnabled(hazelcast.getConfig()) && lacksDataMembers()) {
             MemberPromotion.promote(hazelcast);
         }
-        String city = properties.city();
         if (city != null) {
             requireFree(city, claim(city));
             return city;
@@ -83,6 +87,15 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
                 .orElseThrow(() ->
                         new StartRefusedException(Terms.of("All %d cities are taken; set dispatch.city to another name")
                                 .formatted(City.ALL.size())));
+    }
+
+    /** With a member list, no member holds claims until one is listed. Each instance {@linkplain #renew renews} its claim after its promotion. */
+    private boolean isPostponed() {
+        return MemberReset.isEnabled(hazelcast.getConfig()) && lacksDataMembers();
+    }
+
+    private boolean lacksDataMembers() {
+        return hazelcast.getCluster().getMembers().stream().allMatch(Member::isLiteMember);
     }
 
     /** The instance of an application is named after its host and port. A center tells no host, and takes a city. */
@@ -102,7 +115,9 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
      * instance is valid at all of them.
      */
     private void requireSameSettings() {
-        Map<UUID, Claim> claims = cities().values().stream().collect(Collectors.toMap(Claim::member, claim -> claim));
+        Map<UUID, Claim> claims = isPostponed()
+                ? Map.of()
+                : cities().values().stream().collect(Collectors.toMap(Claim::member, claim -> claim));
         hazelcast.getCluster().getMembers().stream() // The oldest first
                 .takeWhile(member -> !member.localMember())
                 .forEach(member -> requireSameSettings(member, claims.get(member.getUuid())));
@@ -144,6 +159,9 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     /** The claim of another live instance that has the city; null if it is ours. */
     private @Nullable Claim tryRenew(LocalInstance self) {
         requireSameSettings();
+        if (isPostponed()) {
+            return null;
+        }
         Claim mine = new Claim(self.id(), self.url(), key.derive(SEAL));
         return RETRY.<@Nullable Claim>invoke(() -> claim(self.city(), mine));
     }

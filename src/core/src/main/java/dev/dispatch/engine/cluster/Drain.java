@@ -4,6 +4,8 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.Instance.State;
 import dev.dispatch.engine.cluster.member.MemberPromotion;
+import dev.dispatch.engine.cluster.member.MemberReset;
+import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
@@ -12,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,8 @@ import org.springframework.stereotype.Component;
  * Drains and resumes this instance on request. A drained instance is a lite member: it holds no data, and reaches that of the others. It does not
  * resume when it loses the others: a machine that is cut off for maintenance would then run all stored workers a second time.
  *
- * <p>The instance of an application that is still starting is a lite member, too, for as long as the others can do without it.
+ * <p>The instance of an application that is still starting is a lite member, too, for as long as the others can do without it. With a member
+ * list, no instance becomes a data member without its permit: at the start, after a reset, and when it resumes.
  */
 @Component
 public class Drain implements DisposableBean {
@@ -36,6 +40,11 @@ public class Drain implements DisposableBean {
     /** How long the last active instance waits for a drained one to resume. {@code bin/cluster} kills an instance after 30 s. */
     private static final Duration HANDOVER = Duration.ofSeconds(15);
 
+    /** How long a start waits for its promotion. */
+    private static final Duration PROMOTION = Duration.ofSeconds(60);
+
+    private static final Duration POLL = Duration.ofMillis(2);
+
     private static final Logger log = LoggerFactory.getLogger(Drain.class);
 
     private final HazelcastInstance hazelcast;
@@ -43,11 +52,14 @@ public class Drain implements DisposableBean {
     private final CityClaims claims;
     private final ApplicationEventPublisher events;
     private final int backups;
-    private final ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
+    private final ThreadPoolTaskScheduler thread;
+    // Apart from the steps: after a reset, a step can wait for a map until the cluster has a data member again
+    private final ThreadPoolTaskScheduler promotions;
     private @Nullable Future<?> steps;
     private volatile BooleanSupplier isIdle = () -> true;
     private volatile boolean requested;
     private volatile boolean isDeferred;
+    private volatile @Nullable StartRefusedException refusal;
 
     Drain(
             HazelcastInstance hazelcast,
@@ -61,10 +73,18 @@ public class Drain implements DisposableBean {
         this.claims = claims;
         this.events = events;
         this.backups = properties.cluster().backups();
-        thread.setThreadNamePrefix("drain-");
+        this.thread = thread("drain-", failures);
+        this.promotions = thread("promotion-", failures);
+    }
+
+    private static ThreadPoolTaskScheduler thread(String name, TaskFailures failures) {
+        ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
+        thread.setThreadNamePrefix(name);
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the gate can call after the stop
         thread.setDaemon(true);
         thread.setErrorHandler(failures.of("drain"));
         thread.initialize();
+        return thread;
     }
 
     /** Keeps this instance draining until {@code isIdle} says that no turn runs here. */
@@ -116,14 +136,58 @@ public class Drain implements DisposableBean {
                 });
     }
 
-    /** Makes this instance a data member, now or after it was deferred. */
+    /** Makes this instance a data member: now, or when it has its permit and is no longer deferred. */
     void join() {
-        if (mayWait()) {
+        if (MemberReset.isEnabled(hazelcast.getConfig())) {
+            instances.self().become(State.JOINING);
+            instances.gate().subscribe(this::wake);
+            wake();
+        } else if (mayWait()) {
             instances.self().become(State.JOINING);
             beginSteps();
         } else {
             MemberPromotion.promote(hazelcast);
         }
+    }
+
+    /**
+     * Waits for the promotion of this starting instance. Returns at once if it has no permit, or if the others can do without it.
+     *
+     * @throws StartRefusedException if an instance that has started at the same time has its city, or another password
+     */
+    public void awaitJoined() {
+        long start = System.nanoTime();
+        while (instances.self().state() == State.JOINING
+                && shouldHoldData()
+                && hazelcast.getLifecycleService().isRunning()
+                && System.nanoTime() - start < PROMOTION.toNanos()) {
+            ProcessShutdown.requireNone();
+            LockSupport.parkNanos(POLL.toNanos());
+        }
+        StartRefusedException refused = refusal;
+        if (refused != null) {
+            throw refused;
+        }
+    }
+
+    /** Reacts to a new permit or a reset. Does not block. */
+    void wake() {
+        promotions.execute(() -> {
+            if (!holdsData()) {
+                beginSteps();
+                MemberPromotion.promote(hazelcast, this::shouldHoldData);
+                thread.execute(this::step);
+            }
+        });
+    }
+
+    private boolean shouldHoldData() {
+        return instances.permit().isGranted()
+                && switch (instances.self().state()) {
+                    case JOINING, ACTIVE -> !mayWait();
+                    case DRAINED -> !requested;
+                    default -> false;
+                };
     }
 
     /** Not if the others lack a member for their backups: one crash would then lose what this instance has acknowledged. */
@@ -150,7 +214,7 @@ public class Drain implements DisposableBean {
     }
 
     private synchronized void endSteps(LocalInstance self) {
-        if (steps != null && self.state() == State.ACTIVE && !requested) {
+        if (steps != null && self.state() == State.ACTIVE && !requested && holdsData()) {
             steps.cancel(false);
             steps = null;
         }
@@ -162,8 +226,10 @@ public class Drain implements DisposableBean {
         if (!hazelcast.getLifecycleService().isRunning() || self.state() == State.LEAVING) {
             return;
         }
-        if (self.state() == State.JOINING && !mayWait()) {
-            promote(self);
+        if (self.state() == State.ACTIVE && !holdsData()) {
+            self.become(State.JOINING); // the member was reset
+        }
+        if (self.state() == State.JOINING && shouldHoldData() && promote(self)) {
             self.become(State.ACTIVE);
         }
         if (requested && self.state() != State.DRAINING && holdsData()) {
@@ -173,7 +239,7 @@ public class Drain implements DisposableBean {
         if (self.state() == State.DRAINING) {
             drain(self);
         }
-        if (self.state() == State.DRAINED && !requested) {
+        if (self.state() == State.DRAINED && shouldHoldData() && promote(self)) {
             resume(self);
         }
         endSteps(self);
@@ -195,18 +261,25 @@ public class Drain implements DisposableBean {
         }
     }
 
-    private void promote(LocalInstance self) {
-        MemberPromotion.promote(hazelcast);
-        instances.release(self.id());
+    /** Returns false if the permit has ended meanwhile. */
+    private boolean promote(LocalInstance self) {
+        MemberPromotion.promote(hazelcast, this::shouldHoldData);
+        if (!holdsData()) {
+            return false;
+        }
         try {
             claims.renew(self); // the claim is gone if all active instances were lost meanwhile
         } catch (StartRefusedException e) {
+            refusal = e;
             events.publishEvent(e);
         }
+        // After the claim, which reads from all members. In a new cluster, a backup can else overtake the partition
+        // table, and is lost for 5 s
+        instances.release(self.id());
+        return true;
     }
 
     private void resume(LocalInstance self) {
-        promote(self);
         log.info("{} takes workers again", self.city());
         self.become(State.ACTIVE);
         events.publishEvent(new InstanceEvent.Resumed(self.city()));
@@ -253,6 +326,7 @@ public class Drain implements DisposableBean {
 
     @Override
     public void destroy() {
+        promotions.shutdown();
         thread.shutdown();
     }
 }

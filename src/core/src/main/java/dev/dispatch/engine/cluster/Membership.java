@@ -8,6 +8,7 @@ import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.LifecyclePhase;
 import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.ListenAddress;
@@ -102,9 +103,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         });
         hazelcast.getLifecycleService().addLifecycleListener(event -> {
             if (event.getState() == LifecycleState.MERGED) {
-                log.warn("{} rejoined the cluster after a split", self.city());
-                publish(new InstanceEvent.Rejoined(self.city()));
-                listeners.execute(() -> rejoin(self));
+                onMerged(self);
             }
         });
         var unused = checks.scheduleWithFixedDelay(this::checkMember, CHECK_INTERVAL);
@@ -163,6 +162,19 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
                             : new InstanceEvent.Lost(status.city()))
                     .ifPresent(this::publish);
         }
+    }
+
+    /** After a merge or a reset, the member has a new id. A reset can also leave it alone. */
+    private void onMerged(LocalInstance self) {
+        if (hazelcast.getCluster().getMembers().size() > 1) {
+            log.warn("{} rejoined the cluster after a split", self.city());
+            publish(new InstanceEvent.Rejoined(self.city()));
+        }
+        if (MemberReset.isEnabled(hazelcast.getConfig())) {
+            drain.wake();
+            listeners.execute(self::announceAgain);
+        }
+        listeners.execute(() -> rejoin(self));
     }
 
     /** The two halves may have started apart, with different settings or the same city. */

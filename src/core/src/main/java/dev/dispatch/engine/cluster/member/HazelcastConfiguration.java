@@ -40,6 +40,9 @@ class HazelcastConfiguration {
             ObjectProvider<MemberConfigCustomizer> customizers) {
         Config config = MemberConfig.of(properties, directory.getIfAvailable());
         customizers.orderedStream().forEach(customizer -> customizer.customize(config));
+        if (directory.getIfAvailable() != null) {
+            MemberReset.enable(config);
+        }
         return config;
     }
 

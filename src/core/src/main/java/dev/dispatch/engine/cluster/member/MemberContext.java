@@ -15,14 +15,21 @@ import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
 import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
 import dev.dispatch.engine.settings.StartRefusedException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
+import org.springframework.scheduling.support.TaskUtils;
 
-/** Adds {@link TlsChannel}, {@link ReachabilityJoiner}, {@link LostConnectionListener} and {@link RepeatedSuspicion} to a Hazelcast member. */
+/** Adds {@link TlsChannel}, {@link ReachabilityJoiner}, {@link LostConnectionListener} and {@link RepeatedSuspicion} or {@link FastFailover} to a Hazelcast member. */
 final class MemberContext extends DefaultNodeContext {
+    private static final String GREETING = "greeting";
+
     private final @Nullable MemberTls tls;
     private final @Nullable Directory directory;
     private volatile boolean started;
@@ -87,14 +94,29 @@ final class MemberContext extends DefaultNodeContext {
     public @Nullable Joiner createJoiner(Node node) {
         JoinConfig join = node.getConfig().getAdvancedNetworkConfig().getJoin();
         Greeting greeting = new Greeting(node, tls);
+        node.hazelcastInstance.getUserContext().put(GREETING, greeting);
         if (join.getTcpIpConfig().isEnabled()) {
             return new ReachabilityJoiner(node, greeting);
         }
         return join.getMulticastConfig().isEnabled() ? multicastJoiner(node, greeting) : null;
     }
 
+    static Greeting greeting(Node node) {
+        return (Greeting)
+                Objects.requireNonNull(node.hazelcastInstance.getUserContext().get(GREETING));
+    }
+
     private Joiner multicastJoiner(Node member, Greeting greeting) {
         return new MulticastJoiner(member) {
+            @Override
+            public void doJoin() {
+                if (MemberReset.isRejoining(node)) {
+                    MemberReset.join(node, getTargetAddress());
+                } else {
+                    super.doJoin();
+                }
+            }
+
             /** Called after each request to join, which Hazelcast would repeat for five minutes. */
             @Override
             public boolean isBlacklisted(Address master) {
@@ -124,7 +146,22 @@ final class MemberContext extends DefaultNodeContext {
         });
         Server server = super.createServer(node, sockets, addresses);
         server.addConnectionListener(new LostConnectionListener(node));
-        RepeatedSuspicion.schedule(node);
+        if (MemberReset.isEnabled(node.getConfig())) {
+            repeat(node, new FastFailover(node), FastFailover.INTERVAL);
+        } else {
+            repeat(node, new RepeatedSuspicion(node), RepeatedSuspicion.timeout(node));
+        }
         return server;
+    }
+
+    /** Runs a check as long as the member runs. */
+    private static void repeat(Node node, Runnable check, Duration interval) {
+        var unused = node.getNodeEngine()
+                .getExecutionService()
+                .scheduleWithRepetition(
+                        new DelegatingErrorHandlingRunnable(check, TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER),
+                        interval.toMillis(),
+                        interval.toMillis(),
+                        TimeUnit.MILLISECONDS);
     }
 }

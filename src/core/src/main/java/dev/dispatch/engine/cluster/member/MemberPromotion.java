@@ -15,6 +15,7 @@ import com.hazelcast.spi.exception.TargetNotMemberException;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -37,9 +38,14 @@ public final class MemberPromotion {
 
     /** Promotes the local member unless it is a data member already. */
     public static void promote(HazelcastInstance hazelcast) {
+        promote(hazelcast, () -> true);
+    }
+
+    /** Gives up when the promotion is no longer wanted, such as after a reset between two attempts. */
+    public static void promote(HazelcastInstance hazelcast, BooleanSupplier isWanted) {
         Cluster cluster = hazelcast.getCluster();
         RETRY.invoke(() -> {
-            if (cluster.getLocalMember().isLiteMember()) {
+            if (cluster.getLocalMember().isLiteMember() && isWanted.getAsBoolean()) {
                 cluster.promoteLocalLiteMember();
             }
         });
@@ -99,7 +105,7 @@ public final class MemberPromotion {
                         partition -> IntStream.range(0, copies).allMatch(index -> partition.getReplica(index) != null));
     }
 
-    private static Node node(HazelcastInstance hazelcast) {
+    static Node node(HazelcastInstance hazelcast) {
         return ((HazelcastInstanceProxy) hazelcast).getOriginal().node;
     }
 }

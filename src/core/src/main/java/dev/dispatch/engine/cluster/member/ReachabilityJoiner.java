@@ -101,7 +101,11 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
 
     @Override
     public void doJoin() {
-        super.doJoin();
+        if (MemberReset.isRejoining(node)) {
+            MemberReset.join(node, getTargetAddress());
+        } else {
+            super.doJoin();
+        }
         starts = false;
     }
 
@@ -163,7 +167,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
         return answer == null ? List.of(oldest) : answer.getMemberAddresses();
     }
 
-    private static Set<Address> matching(Collection<Address> addresses, Predicate<Address> condition) {
+    static Set<Address> matching(Collection<Address> addresses, Predicate<Address> condition) {
         Map<Address, Boolean> results = probe(addresses, condition::test);
         results.values().removeIf(matches -> !matches);
         return results.keySet();

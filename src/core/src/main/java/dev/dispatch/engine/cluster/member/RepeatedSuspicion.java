@@ -4,11 +4,9 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.spi.properties.ClusterProperty;
+import java.time.Duration;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
-import org.springframework.scheduling.support.TaskUtils;
 
 /**
  * Suspects members again that stay silent.
@@ -19,33 +17,23 @@ import org.springframework.scheduling.support.TaskUtils;
  */
 final class RepeatedSuspicion implements Runnable {
     private final Node node;
-    private final long timeout;
+
     private Set<Member> silentBefore = Set.of();
 
-    private RepeatedSuspicion(Node node) {
+    RepeatedSuspicion(Node node) {
         this.node = node;
-        this.timeout = node.getProperties().getMillis(ClusterProperty.MAX_NO_HEARTBEAT_SECONDS);
     }
 
-    /** Checks the members of {@code node} as long as it runs. */
-    static void schedule(Node node) {
-        RepeatedSuspicion check = new RepeatedSuspicion(node);
-        var unused = node.getNodeEngine()
-                .getExecutionService()
-                .scheduleWithRepetition(
-                        new DelegatingErrorHandlingRunnable(check, TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER),
-                        check.timeout,
-                        check.timeout,
-                        TimeUnit.MILLISECONDS);
+    /** How long a member may be silent. Also the interval of the checks. */
+    static Duration timeout(Node node) {
+        return Duration.ofMillis(node.getProperties().getMillis(ClusterProperty.MAX_NO_HEARTBEAT_SECONDS));
     }
 
     /** Suspects only members that were silent in two checks in a row. After a freeze of this process, all members seem silent at first. */
     @Override
     public void run() {
         ClusterServiceImpl cluster = node.getClusterService();
-        Set<Member> silent = cluster.getMembers().stream()
-                .filter(member -> !member.localMember() && isSilent(cluster, member))
-                .collect(Collectors.toSet());
+        Set<Member> silent = silentMembers(node);
         if (cluster.isJoined() && !cluster.isMaster()) {
             silent.stream()
                     .filter(silentBefore::contains)
@@ -54,8 +42,12 @@ final class RepeatedSuspicion implements Runnable {
         silentBefore = silent;
     }
 
-    private boolean isSilent(ClusterServiceImpl cluster, Member member) {
-        long heard = cluster.getClusterHeartbeatManager().getLastHeartbeatTime(member);
-        return cluster.getClusterTime() - heard > timeout;
+    static Set<Member> silentMembers(Node node) {
+        ClusterServiceImpl cluster = node.getClusterService();
+        long limit = cluster.getClusterTime() - timeout(node).toMillis();
+        return cluster.getMembers().stream()
+                .filter(member -> !member.localMember()
+                        && cluster.getClusterHeartbeatManager().getLastHeartbeatTime(member) < limit)
+                .collect(Collectors.toSet());
     }
 }

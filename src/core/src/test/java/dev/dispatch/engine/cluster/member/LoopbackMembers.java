@@ -37,6 +37,13 @@ final class LoopbackMembers implements AfterEachCallback {
         return MemberConfig.of(properties(settings), null);
     }
 
+    /** The configuration of a member with a member list. */
+    Config listed(Map<String, String> settings, Directory directory) {
+        Config config = MemberConfig.of(properties(settings), directory);
+        MemberReset.enable(config);
+        return config;
+    }
+
     DispatchProperties properties(Map<String, String> settings) {
         Map<String, String> all = new HashMap<>();
         // other processes may run the same test

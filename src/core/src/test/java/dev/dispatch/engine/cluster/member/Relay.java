@@ -8,7 +8,9 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,6 +18,9 @@ import java.util.stream.Collectors;
 
 /** Forwards connections to a port on loopback, and records their bytes. */
 final class Relay implements AutoCloseable {
+    private static final int HANDSHAKE_BYTES = 150;
+
+    private final List<String> cutOff = new CopyOnWriteArrayList<>();
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<ByteArrayOutputStream> records = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -26,8 +31,9 @@ final class Relay implements AutoCloseable {
                 Socket caller = server.accept();
                 try {
                     Socket callee = new Socket(server.getInetAddress(), target);
-                    forward(caller, callee);
-                    forward(callee, caller);
+                    ByteArrayOutputStream request = new ByteArrayOutputStream();
+                    forward(caller, callee, request, request);
+                    forward(callee, caller, new ByteArrayOutputStream(), request);
                 } catch (ConnectException notListening) {
                     caller.close();
                 }
@@ -43,8 +49,23 @@ final class Relay implements AutoCloseable {
         return records.stream().map(bytes -> bytes.toString(ISO_8859_1)).collect(Collectors.joining());
     }
 
-    private void forward(Socket from, Socket to) {
-        ByteArrayOutputStream record = new ByteArrayOutputStream();
+    /** Drops all bytes of the connections that a member has opened or will open, as a split does. Needs plain text. */
+    void cut(UUID member) {
+        byte[] id = ByteBuffer.allocate(16)
+                .putLong(member.getMostSignificantBits())
+                .putLong(member.getLeastSignificantBits())
+                .array();
+        cutOff.add(new String(id, ISO_8859_1));
+    }
+
+    /** The first packet of a caller has its id. */
+    private boolean isCut(ByteArrayOutputStream request) {
+        return cutOff.stream()
+                .map(id -> request.toString(ISO_8859_1).indexOf(id))
+                .anyMatch(at -> at >= 0 && at < HANDSHAKE_BYTES);
+    }
+
+    private void forward(Socket from, Socket to, ByteArrayOutputStream record, ByteArrayOutputStream request) {
         records.add(record);
         var unused = threads.submit(() -> {
             try (from;
@@ -52,7 +73,9 @@ final class Relay implements AutoCloseable {
                 byte[] bytes = new byte[1_000]; // splits the records of TLS
                 for (int length; (length = from.getInputStream().read(bytes)) > 0; ) {
                     record.write(bytes, 0, length);
-                    to.getOutputStream().write(bytes, 0, length);
+                    if (!isCut(request)) {
+                        to.getOutputStream().write(bytes, 0, length);
+                    }
                 }
             }
             return true;
