@@ -12,7 +12,8 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.membership.Candidacy;
+import dev.dispatch.engine.cluster.member.MemberReset;
+import dev.dispatch.engine.membership.MembershipService;
 import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
@@ -101,7 +102,7 @@ final class WorkerEngine
     private final @Nullable BeanFactory database;
     private volatile Optional<WorkerStore> store = Optional.empty();
     /** Empty without a store, and in an isolated test. */
-    private volatile Optional<Candidacy> candidacy = Optional.empty();
+    private volatile Optional<MembershipService> membership = Optional.empty();
 
     private final ThreadPoolTaskScheduler background = new ThreadPoolTaskScheduler();
 
@@ -134,10 +135,10 @@ final class WorkerEngine
                         .setAttribute(MemberConfig.KINDS, String.join("\n", kinds.keySet()))
                         .setAttribute("dispatch.store.type=application", String.valueOf(database != null)));
         // Before the member, which needs the rows of the others
-        context.registerBean(Candidacy.class, () -> openStore(isTest ? Set.of() : kinds.keySet()));
+        context.registerBean(MembershipService.class, () -> openStore(isTest ? Set.of() : kinds.keySet()));
         context.registerBean(
                 Overview.class,
-                () -> new Overview(context.getBean(HazelcastInstance.class), instances(), alone(), store, candidacy));
+                () -> new Overview(context.getBean(HazelcastInstance.class), instances(), alone(), store, membership));
         // A reservation must not wait for a lost backup
         context.registerBean(
                 "rates",
@@ -223,6 +224,7 @@ final class WorkerEngine
             context.refresh();
         } catch (RuntimeException e) {
             stopKinds(); // their threads would keep the process
+            closeStore();
             throw e;
         }
         running = true;
@@ -244,10 +246,13 @@ final class WorkerEngine
 
     /** Returns false if this instance may not act yet, as it cannot join those that do. */
     private boolean awaitAdmission() {
-        if (!candidacy.map(each -> each.awaitMandate(ADMISSION)).orElse(true)) {
+        if (!membership.map(each -> each.awaitPermit(ADMISSION)).orElse(true)) {
             return false;
         }
-        store.ifPresent(this::awaitLoaded);
+        if (instances().permit().isGranted()) { // else the database has never answered
+            context.getBean(Drain.class).awaitJoined();
+            store.ifPresent(this::awaitLoaded);
+        }
         return true;
     }
 
@@ -286,7 +291,7 @@ final class WorkerEngine
     }
 
     private synchronized void takeTurnsUnready() {
-        if (!isAdmitted && running && !instances().mandate().isGranted()) {
+        if (!isAdmitted && running && !instances().permit().isGranted()) {
             var unused =
                     background.schedule(this::takeTurnsUnready, clock.instant().plus(START));
         } else if (!takesTurns) {
@@ -311,26 +316,24 @@ final class WorkerEngine
             kind.endTurns();
             kind.interruptTurns();
         });
-        candidacy.ifPresent(Candidacy::stop);
+        membership.ifPresent(MembershipService::stop);
     }
 
-    /** Opens the store, if there is one. An isolated test gets no quorum, so it waits for no other instance. */
-    private @Nullable Candidacy openStore(Set<String> ownKinds) {
+    /** Opens the store, if there is one. An isolated test gets no member list, so it waits for no other instance. */
+    private @Nullable MembershipService openStore(Set<String> ownKinds) {
         DispatchProperties properties = context.getBean(DispatchProperties.class);
         TaskFailures failures = context.getBean(TaskFailures.class);
         store = WorkerStore.open(properties, database, failures);
-        candidacy = store.filter(opened -> !context.containsBean(TestIsolation.MEMBER))
-                .map(opened -> new Candidacy(opened.instances(), properties, Set.copyOf(ownKinds), failures));
-        return candidacy.orElse(null);
+        membership = store.filter(opened -> !context.containsBean(TestIsolation.MEMBER))
+                .map(opened -> new MembershipService(opened.instances(), properties, Set.copyOf(ownKinds), failures));
+        return membership.orElse(null);
     }
 
     private void startKinds() {
         DispatchProperties properties = context.getBean(DispatchProperties.class);
-        candidacy.ifPresent(each -> {
-            instances().obey(each::mandate);
-            store.orElseThrow().obey(each::mandate);
-            each.start(context.getBean(HazelcastInstance.class), clients.values(), context::publishEvent);
-        });
+        membership
+                .map(each -> each.start(context.getBean(HazelcastInstance.class), context.getBean(MemberReset.class)))
+                .ifPresent(instances()::setGate);
         HeapBudget heap = HeapBudget.of(instances(), properties, clients.values());
         List<PoolGate> gates = ApplicationPool.findAll(Objects.requireNonNull(application)).stream()
                 .map(pool -> new PoolGate(pool, clock))
@@ -418,9 +421,10 @@ final class WorkerEngine
                 log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
             }
         }
-        drain.handOver(); // while this instance still votes
+        drain.handOver(); // while this instance still saves
         stopKinds();
         context.close();
+        closeStore();
     }
 
     /** Rosters move one after the other. Those that are still here get their turns, which would else be late by the time of all moves. */
@@ -463,9 +467,13 @@ final class WorkerEngine
         runners().forEach(KindRunner::stop);
         watch.ifPresent(ClusterWatch::stop);
         store.ifPresent(WorkerStore::stop);
-        candidacy.ifPresent(Candidacy::stop);
-        store.ifPresent(WorkerStore::close);
         clients.values().forEach(RosterClient::close);
+    }
+
+    /** Must follow the shutdown of the member. Until then this instance holds data, so each new member list needs its report. */
+    private void closeStore() {
+        membership.ifPresent(MembershipService::stop);
+        store.ifPresent(WorkerStore::close);
     }
 
     /** Spring's tests pause the contexts that they cache, but the engine cannot start twice. */

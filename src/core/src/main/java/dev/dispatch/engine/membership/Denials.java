@@ -3,56 +3,72 @@ package dev.dispatch.engine.membership;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says in one line why an instance may not act, and what helps.
  *
  * @param isDiscovered whether instances find each other by the database
  */
-record Denials(UUID self, boolean isDiscovered) {
-    private static final long QUIET_MILLIS = 3_000;
+record Denials(boolean isDiscovered) {
     private static final String EFFECT = "This instance takes no turns and no changes: ";
 
-    /** {@code isFresh} says whether the database answers; {@code hasActed}, whether this instance has ever had a mandate. */
-    String explain(
-            Electorate electorate, Set<UUID> together, boolean hasData, Roll roll, boolean isFresh, boolean hasActed) {
-        List<UUID> missing = electorate.missing(together).stream()
-                .filter(process -> !isFresh || !roll.isDead(process))
-                .toList();
-        String names = missing.stream()
-                .map(process -> Objects.toString(roll.rows().get(process), "an instance"))
-                .collect(Collectors.joining(", "));
-        if (!isFresh) {
-            return EFFECT
-                    + (missing.isEmpty()
-                            ? "it waits for the database, which decides who acts"
-                            : "it reaches neither the database nor %s. Check its network".formatted(names));
-        }
-        if (missing.isEmpty() && !roll.rivals().isEmpty()) {
-            InstanceRow rival = roll.rivals().get(0);
+    static final String EVICTED = EFFECT
+            + "the other instances went on without it after a freeze or a network split. It drops its copies of the workers, and joins again";
+
+    /** {@code side} is null if the database has never answered. */
+    static String withoutDatabase(@Nullable Side side) {
+        return EFFECT
+                + (side == null || side.missing().isEmpty()
+                        ? "it waits for the database, which decides who acts"
+                        : "it reaches neither the database nor %s. Check its network"
+                                .formatted(names(side, side.missing())));
+    }
+
+    /** Explains a denial while the database answers. {@code hasActed} says whether the gate was ever open. */
+    String explain(Side side, boolean hasActed) {
+        Snapshot snapshot = side.snapshot();
+        if (!snapshot.rivals().isEmpty() && !snapshot.list().contains(snapshot.self())) {
+            InstanceRow rival = snapshot.rivals().get(0);
             return EFFECT
                     + "the cluster %s at %s keeps the same kinds of workers in this store. Stop that cluster, or give each its own store"
                             .formatted(rival.identity().cluster(), rival);
         }
-        if (missing.isEmpty() && !hasData) {
-            return EFFECT + "all remaining instances are drained. Resume or start one";
+        return EFFECT + (side.hasHalf() ? explainWait(side) : explainMissing(side, hasActed));
+    }
+
+    private static String explainWait(Side side) {
+        return side.unconfirmed().isEmpty()
+                ? "it waits until the database has recorded who acts"
+                : "it waits for %s to confirm the new member list. Check that all instances reach each other and the same database"
+                        .formatted(names(side, side.unconfirmed()));
+    }
+
+    private String explainMissing(Side side, boolean hasActed) {
+        String names = names(side, side.missing());
+        if (side.missing().stream().allMatch(side.snapshot()::isQuiet)) {
+            return side.hasListed()
+                    ? "it waits for %s, and takes over after about %d s".formatted(names, Side.STANDSTILL.toSeconds())
+                    : "it waits for %s, and takes over if there is no heartbeat for %d s"
+                            .formatted(names, FailureDetector.SILENCE.toSeconds());
         }
-        if (missing.isEmpty() || electorate.isAtLeastHalf(together)) {
-            return EFFECT + "it waits until the database has recorded who acts";
-        }
-        if (missing.stream().allMatch(process -> roll.seenAt(self) - roll.seenAt(process) > QUIET_MILLIS)) {
-            return EFFECT
-                    + "it waits for %s, and takes over if there is no heartbeat for %d s"
-                            .formatted(names, DeathWatch.SILENCE.toSeconds());
+        if (!hasActed && side.missing().stream().allMatch(side.snapshot()::hasOlderVersion)) {
+            return "an older version of Dispatch uses this store at %s. Stop all instances of that version"
+                    .formatted(names);
         }
         String remedy = hasActed
                 ? "Check the network between the instances"
                 : isDiscovered
                         ? "Let the instances reach these ports of each other"
                         : "Set dispatch.cluster.discovery=database at all instances that share the database";
-        return EFFECT + "the database lists %s, which it cannot reach. %s".formatted(names, remedy);
+        return "the database lists %s, which it cannot reach. %s".formatted(names, remedy);
+    }
+
+    private static String names(Side side, List<UUID> processes) {
+        return processes.stream()
+                .map(process -> Objects.toString(side.snapshot().rows().get(process), "an instance"))
+                .collect(Collectors.joining(", "));
     }
 }

@@ -13,7 +13,7 @@ import com.hazelcast.partition.Partition;
 import dev.dispatch.engine.cluster.AloneCheck;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.cluster.member.MemberConfig;
@@ -111,7 +111,7 @@ public final class Overview {
     private final Instances instances;
     private final AloneCheck alone;
     private final Optional<WorkerStore> store;
-    private final Optional<Candidacy> candidacy;
+    private final Optional<MembershipService> membership;
 
     /** Answers other instances from now on. */
     public Overview(
@@ -119,14 +119,14 @@ public final class Overview {
             Instances instances,
             AloneCheck alone,
             Optional<WorkerStore> store,
-            Optional<Candidacy> candidacy) {
+            Optional<MembershipService> membership) {
         this.cluster = hazelcast.getCluster();
         this.partitions = hazelcast.getPartitionService().getPartitions();
         this.questions = new Questions(hazelcast, EXECUTOR, PATIENCE);
         this.instances = instances;
         this.alone = alone;
         this.store = store;
-        this.candidacy = candidacy;
+        this.membership = membership;
         hazelcast.getUserContext().put(EXECUTOR, this);
     }
 
@@ -161,16 +161,16 @@ public final class Overview {
         answers.forEach((member, answer) -> instances
                 .find(member.getUuid())
                 .ifPresent(instance -> insiders.add(insider(instance, member, answer.join()))));
-        Mandate mandate = instances.mandate();
+        Permit permit = instances.permit();
         return new View(
                 insiders,
-                mandate.isDenied() ? mandate.reason() : alone.warning(),
+                permit.isDenied() ? permit.reason() : alone.warning(),
                 store.map(WorkerStore::place).orElse(null),
-                candidacy.stream()
+                membership.stream()
                         .flatMap(own -> own.others()
                                 .filter(row -> !instances.processes().contains(row.process()))
                                 // Only one side may act, also before the database has recorded the loss of the other
-                                .map(row -> outsider(row, !mandate.isGranted() && own.isVoter(row.process()))))
+                                .map(row -> outsider(row, !permit.isGranted() && own.isListed(row.process()))))
                         .toList());
     }
 
@@ -188,9 +188,9 @@ public final class Overview {
     }
 
     private Answer answer() {
-        Mandate mandate = instances.mandate();
-        String trouble = switch (mandate.state()) {
-            case DENIED -> mandate.reason();
+        Permit permit = instances.permit();
+        String trouble = switch (permit.state()) {
+            case DENIED -> permit.reason();
             case PENDING -> "The instances are deciding which of them may act";
             case GRANTED -> instances.areEnough() ? null : instances.shortage();
         };

@@ -7,11 +7,31 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Runs tasks in an executor of other members. Never blocks. */
-public record Questions(HazelcastInstance hazelcast, String executor, Duration timeout) {
+/**
+ * Runs tasks in an executor of other members. Never blocks.
+ *
+ * @param sender sends the tasks, because the first use of an executor or of a type waits for all members
+ */
+public record Questions(HazelcastInstance hazelcast, String executor, Duration timeout, Executor sender) {
+    /** For rare questions: starts a thread for each. */
+    public Questions(HazelcastInstance hazelcast, String executor, Duration timeout) {
+        this(
+                hazelcast,
+                executor,
+                timeout,
+                task -> daemon(executor + "-question", task).start());
+    }
+
+    static Thread daemon(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
     /** {@code question} returns null at a member that is still starting. */
     public <T> CompletableFuture<T> ask(UUID id, Callable<@Nullable T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -30,22 +50,17 @@ public record Questions(HazelcastInstance hazelcast, String executor, Duration t
                 answer.completeExceptionally(failure);
             }
         };
-        // The first use of the executor or of a type waits for all members
-        Thread sender = new Thread(
-                () -> {
-                    try {
-                        Member member = hazelcast.getCluster().getMembers().stream()
-                                .filter(each -> each.getUuid().equals(id))
-                                .findAny()
-                                .orElseThrow();
-                        hazelcast.getExecutorService(executor).submitToMember(question, member, callback);
-                    } catch (RuntimeException e) {
-                        callback.onFailure(e);
-                    }
-                },
-                executor + "-question");
-        sender.setDaemon(true);
-        sender.start();
+        sender.execute(() -> {
+            try {
+                Member member = hazelcast.getCluster().getMembers().stream()
+                        .filter(each -> each.getUuid().equals(id))
+                        .findAny()
+                        .orElseThrow();
+                hazelcast.getExecutorService(executor).submitToMember(question, member, callback);
+            } catch (RuntimeException e) {
+                callback.onFailure(e);
+            }
+        });
         return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The rows of the instances, and each cluster's list of voters. Each statement commits by itself, so an instance that is cut off holds no lock.
- * Every method can throw a {@link StoreException}. Not thread-safe.
+ * The rows of the instances, their reported views, and each cluster's member list. Each statement commits by itself, so an instance that is cut off
+ * holds no lock. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 public class InstanceTable {
     /** Well below the time for which others watch a heartbeat before its instance counts as dead. */
@@ -28,20 +28,15 @@ public class InstanceTable {
 
     private static final Pattern SERVERS = Pattern.compile("//(?:[^/?;]*@)?([^/?;]+)");
 
-    /** The processes whose majority decides who acts. */
-    public record Voters(long epoch, Set<UUID> processes) {
-        public static final Voters NONE = new Voters(0, Set.of());
-    }
-
     /**
      * The row of a cluster.
      *
      * @param secret in hexadecimal digits; null if somebody has asked for a new one
      */
-    public record ClusterRow(Voters voters, @Nullable String secret) {
+    public record ClusterRow(MemberList list, @Nullable String secret) {
         @Override
         public String toString() {
-            return voters.toString();
+            return list.toString();
         }
     }
 
@@ -147,17 +142,14 @@ public class InstanceTable {
                 "DELETE FROM dispatch_instances WHERE process = ? AND seen_at <= ?", process.toString(), seenAt));
     }
 
-    /** All clusters by name. */
+    /** All clusters by name. Older versions read the list in the column {@code voters}, too, and so wait while this version runs. */
     public Map<String, ClusterRow> clusters() {
         Map<String, ClusterRow> clusters = new HashMap<>();
         var unused =
                 query(jdbc -> jdbc.query("SELECT name, epoch, voters, secret FROM dispatch_cluster", (row, index) -> {
-                    Set<UUID> processes = Stream.of(row.getString("voters").split(" "))
-                            .filter(id -> !id.isEmpty())
-                            .map(UUID::fromString)
-                            .collect(Collectors.toUnmodifiableSet());
-                    ClusterRow cluster =
-                            new ClusterRow(new Voters(row.getLong("epoch"), processes), row.getString("secret"));
+                    ClusterRow cluster = new ClusterRow(
+                            new MemberList(row.getLong("epoch"), parse(row.getString("voters"))),
+                            row.getString("secret"));
                     clusters.put(row.getString("name"), cluster);
                     return cluster;
                 }));
@@ -165,11 +157,11 @@ public class InstanceTable {
     }
 
     /** Gives a cluster a row and a secret, unless it has them. */
-    public void register(String cluster, long epoch, String secret) {
+    public void register(String cluster, String secret) {
         if (!clusters().containsKey(cluster)) {
             try {
-                var unused = query(jdbc -> jdbc.update(
-                        "INSERT INTO dispatch_cluster (name, epoch, voters) VALUES (?, ?, ' ')", cluster, epoch));
+                var unused = query(jdbc ->
+                        jdbc.update("INSERT INTO dispatch_cluster (name, epoch, voters) VALUES (?, 0, ' ')", cluster));
             } catch (StoreException e) {
                 if (!clusters().containsKey(cluster)) { // else another instance was faster
                     throw e;
@@ -180,16 +172,52 @@ public class InstanceTable {
                 "UPDATE dispatch_cluster SET secret = ? WHERE name = ? AND secret IS NULL", secret, cluster));
     }
 
-    /** Replaces the voters of a cluster if they still have this epoch. */
-    public void compareAndSet(String cluster, long epoch, Voters next) {
-        String processes =
-                next.processes().stream().map(UUID::toString).sorted().collect(Collectors.joining(" "));
+    /** Replaces the member list of a cluster if it still has this epoch. */
+    public void compareAndSet(String cluster, long epoch, MemberList next) {
         var unused = query(jdbc -> jdbc.update(
                 "UPDATE dispatch_cluster SET epoch = ?, voters = ? WHERE name = ? AND epoch = ?",
                 next.epoch(),
-                processes,
+                format(next.processes()),
                 cluster,
                 epoch));
+    }
+
+    /** Replaces the view that a process has reported. */
+    public void report(UUID process, MemberList view) {
+        Object[] values = {view.epoch(), format(view.processes()), process.toString()};
+        var unused = query(
+                jdbc -> jdbc.update("UPDATE dispatch_views SET epoch = ?, members = ? WHERE process = ?", values) > 0
+                        || jdbc.update("INSERT INTO dispatch_views (epoch, members, process) VALUES (?, ?, ?)", values)
+                                > 0);
+    }
+
+    /** The reported views of all clusters, by process. */
+    public Map<UUID, MemberList> reports() {
+        return query(jdbc -> jdbc.query(
+                        "SELECT process, epoch, members FROM dispatch_views",
+                        (row, index) -> Map.entry(
+                                UUID.fromString(row.getString("process")),
+                                new MemberList(row.getLong("epoch"), parse(row.getString("members"))))))
+                .stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    public void deleteReport(UUID process) {
+        var unused = query(jdbc -> jdbc.update("DELETE FROM dispatch_views WHERE process = ?", process.toString()));
+    }
+
+    /** Never empty, because H2 in its Oracle mode stores an empty text as null. */
+    private static String format(Set<UUID> processes) {
+        return processes.isEmpty()
+                ? " "
+                : processes.stream().map(UUID::toString).sorted().collect(Collectors.joining(" "));
+    }
+
+    private static Set<UUID> parse(String processes) {
+        return Stream.of(processes.split(" "))
+                .filter(id -> !id.isEmpty())
+                .map(UUID::fromString)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     private <T> T query(Function<JdbcTemplate, T> statements) {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /** Tells from the rows of instances which of them are known to be dead. Not thread-safe. */
-final class DeathWatch {
+final class FailureDetector {
     /** A heartbeat of this age has ended, if this instance has watched it. */
     static final Duration SILENCE = Duration.ofSeconds(15);
 
@@ -29,14 +29,31 @@ final class DeathWatch {
     private final LongPredicate isRunning;
     private Map<UUID, Silence> silences = Map.of();
 
+    /** The processes whose rows the database may have lost, each with the time when that was noticed. */
+    private final Map<UUID, Long> lostRows = new HashMap<>();
+
     /** {@code isRunning} says whether this host has a process with an id. */
-    DeathWatch(LongPredicate isRunning) {
+    FailureDetector(LongPredicate isRunning) {
         this.isRunning = isRunning;
     }
 
     /** Begins anew: while the database was away, no instance could write a heartbeat. */
     void reset() {
         silences = Map.of();
+    }
+
+    /** Gives these processes the time of a watch to write their rows again. */
+    void expectRows(Set<UUID> processes, long now) {
+        processes.forEach(process -> lostRows.put(process, now));
+    }
+
+    /** The listed processes that have stopped gracefully, which deletes the row. */
+    List<UUID> findStopped(Set<UUID> listed, Set<UUID> withRow, long now) {
+        lostRows.keySet().removeAll(withRow);
+        lostRows.values().removeIf(noticedAt -> now - noticedAt >= WATCH.toNanos());
+        return listed.stream()
+                .filter(process -> !withRow.contains(process) && !lostRows.containsKey(process))
+                .toList();
     }
 
     /** The dead among all rows, which were read at this {@code nanoTime}. A member may only lack the database, so its watch begins with its loss. */

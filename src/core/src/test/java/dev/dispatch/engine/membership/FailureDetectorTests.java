@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class DeathWatchTests {
+class FailureDetectorTests {
     private static final long RUNNING = 1;
     private static final long ENDED = 2;
 
-    private final DeathWatch watch = new DeathWatch(pid -> pid == RUNNING);
+    private final FailureDetector detector = new FailureDetector(pid -> pid == RUNNING);
     private final Set<UUID> members = new HashSet<>();
 
     /** Times are in seconds. */
@@ -30,7 +30,7 @@ class DeathWatchTests {
     /** Asks an instance at the host "here", which has started after 10 s. */
     private boolean isDead(InstanceRow other, String ownAddress, int now) {
         InstanceRow self = row("here", RUNNING, ownAddress, 10, now);
-        return watch.findDead(List.of(other, self), self, members, TimeUnit.SECONDS.toNanos(now))
+        return detector.findDead(List.of(other, self), self, members, TimeUnit.SECONDS.toNanos(now))
                 .contains(other.process());
     }
 
@@ -71,7 +71,7 @@ class DeathWatchTests {
         assertThat(isDead(row("there", ENDED, "10.0.0.2", 0, 1), 100)).isFalse();
         InstanceRow later = row("there", ENDED, "10.0.0.2", 0, 2);
         assertThat(isDead(later, 115)).isFalse();
-        watch.reset();
+        detector.reset();
         assertThat(isDead(later, 130)).isFalse();
     }
 
