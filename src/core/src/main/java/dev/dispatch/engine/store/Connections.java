@@ -70,14 +70,23 @@ public final class Connections extends DelegatingDataSource implements AutoClose
      * @throws StartRefusedException if the driver is missing, or the location is unusable
      */
     public static Connections to(StoreLocation location, DispatchProperties.Store settings) {
+        return to(location, settings, false);
+    }
+
+    /** {@code isDurable} has SQLite flush each commit. Otherwise a crash of the machine can lose the last commits, but damages nothing. */
+    static Connections to(StoreLocation location, DispatchProperties.Store settings, boolean isDurable) {
         return location.file() != null
-                ? sqlite(location.file())
+                ? sqlite(location.file(), isDurable)
                 : postgresql(String.valueOf(location.url()), settings.username(), settings.password());
     }
 
     public static Connections sqlite(Path file) {
+        return sqlite(file, false);
+    }
+
+    private static Connections sqlite(Path file, boolean isDurable) {
         requireDriver("org.sqlite.JDBC", "dispatch.store.type=sqlite", "org.xerial:sqlite-jdbc");
-        DataSource driver = Sqlite.source(file);
+        DataSource driver = Sqlite.source(file, isDurable);
         StoreFile.createFolder(file);
         return new Connections(driver, file);
     }
@@ -172,13 +181,12 @@ public final class Connections extends DelegatingDataSource implements AutoClose
         /** How long an instance waits while another one writes. */
         private static final Duration BUSY_TIMEOUT = Duration.ofSeconds(10);
 
-        static DataSource source(Path file) {
+        static DataSource source(Path file, boolean isDurable) {
             // Early, because the failure of a connection would not say the reason
             loadLibrary();
             SQLiteConfig config = new SQLiteConfig();
             config.setBusyTimeout((int) BUSY_TIMEOUT.toMillis());
-            // A crash of the process loses no commit. One of the machine can lose the last, but damages nothing
-            config.setSynchronous(SynchronousMode.NORMAL);
+            config.setSynchronous(isDurable ? SynchronousMode.FULL : SynchronousMode.NORMAL);
             SQLiteDataSource source = new SQLiteDataSource(config);
             source.setUrl("jdbc:sqlite:" + file);
             return source;

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -79,24 +80,38 @@ public abstract class Database {
     protected abstract boolean replaces(WorkerSnapshot old, WorkerSnapshot next);
 
     public <T> T read(Function<JdbcTemplate, T> statements) {
-        return run(jdbc -> jdbc.execute("BEGIN"), statements, jdbc -> {});
+        return run(jdbc -> jdbc.execute("BEGIN"), statements, result -> true, jdbc -> {});
     }
 
     public <T> T write(Function<JdbcTemplate, T> statements) {
-        return run(jdbc -> dialect().beginWrite(jdbc, networkTimeout), statements, dialect()::endWrite);
+        return run(jdbc -> dialect().beginWrite(jdbc, networkTimeout), statements, result -> true, dialect()::endWrite);
+    }
+
+    /** Writes within the time limits of a save. Rolls back unless the result {@code commits}. The statements must flush the pipeline. */
+    final <T> T attempt(Function<Pipeline, T> statements, Predicate<T> commits) {
+        Function<JdbcTemplate, T> transaction = jdbc -> {
+            Pipeline pipeline = new Pipeline(dialect(), jdbc);
+            dialect().beginSave(pipeline);
+            return statements.apply(pipeline);
+        };
+        return run(jdbc -> {}, transaction, commits, dialect()::endWrite);
     }
 
     /**
      * Not by {@code setAutoCommit}: then SQLite's driver begins the next transaction with each commit, and other instances could not write
      * until the connection is back in the pool.
      */
-    private <T> T run(Consumer<JdbcTemplate> begin, Function<JdbcTemplate, T> statements, Consumer<JdbcTemplate> end) {
+    private <T> T run(
+            Consumer<JdbcTemplate> begin,
+            Function<JdbcTemplate, T> statements,
+            Predicate<T> commits,
+            Consumer<JdbcTemplate> end) {
         return query(jdbc -> {
             T result;
             try {
                 begin.accept(jdbc);
                 result = statements.apply(jdbc);
-                jdbc.execute("COMMIT");
+                jdbc.execute(commits.test(result) ? "COMMIT" : "ROLLBACK");
             } catch (Throwable failure) {
                 try {
                     jdbc.execute("ROLLBACK");
@@ -158,12 +173,7 @@ public abstract class Database {
 
     /** A {@link StoreException} if the failure comes from the database, to which new connections are made then. */
     private RuntimeException explain(Exception failure) {
-        SQLException cause = null;
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            if (each instanceof SQLException sql) {
-                cause = sql;
-            }
-        }
+        SQLException cause = sqlCause(failure);
         if (cause != null) {
             if (!dialect().rejectsRow(cause) && dataSource instanceof Connections own) {
                 // A connection can look alive and be useless, such as one to a server that has become a standby
@@ -172,6 +182,17 @@ public abstract class Database {
             return dialect().explain(place, cause);
         }
         return failure instanceof RuntimeException other ? other : new IllegalStateException(failure);
+    }
+
+    /** The innermost failure of the driver. */
+    static @Nullable SQLException sqlCause(Exception failure) {
+        SQLException cause = null;
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof SQLException sql) {
+                cause = sql;
+            }
+        }
+        return cause;
     }
 
     /**
@@ -216,7 +237,9 @@ public abstract class Database {
         Consumer<List<Row>> upsert = some -> {
             List<@Nullable Object[]> columns = some.stream().map(values).toList();
             write(jdbc -> {
-                dialect().save(jdbc, table, columns);
+                Pipeline pipeline = new Pipeline(dialect(), jdbc);
+                dialect().save(pipeline, table, columns);
+                pipeline.flush();
                 alongside.accept(jdbc, some);
                 return columns;
             });

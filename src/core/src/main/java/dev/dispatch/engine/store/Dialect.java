@@ -1,13 +1,16 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.settings.Terms;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.PreparedStatementCallback;
 
@@ -29,6 +32,14 @@ public abstract class Dialect {
     static final String LOCKED = "%s is locked by another program";
     static final String DISK_FULL = "The disk of %s is full; free some space";
 
+    /** A server ends a save that is silent for this long, so that a frozen instance does not block a takeover. */
+    static final Duration SAVE_SILENCE = Duration.ofSeconds(3);
+
+    /** How long a save waits for a lock. It outlasts the locks of a frozen instance. */
+    static final Duration SAVE_LOCK_WAIT = SAVE_SILENCE.plusSeconds(1);
+
+    static final String SELECT_EPOCH = "SELECT epoch FROM dispatch_cluster WHERE name = ?";
+
     /** The folder of the scripts. */
     final String name;
 
@@ -43,7 +54,12 @@ public abstract class Dialect {
      */
     abstract void beginWrite(JdbcTemplate jdbc, Duration silence);
 
-    /** Restores the session after {@link #beginWrite} and the end of its transaction. */
+    /** Begins a {@link Commit}. SQLite and H2 cannot limit its silence, and take the timeout for locks from the connection. */
+    void beginSave(Pipeline pipeline) {
+        beginWrite(pipeline.jdbc(), SAVE_SILENCE);
+    }
+
+    /** Restores the session after {@link #beginWrite} or {@link #beginSave}, and the end of its transaction. */
     void endWrite(JdbcTemplate jdbc) {}
 
     /** The names of all tables in a schema. */
@@ -64,12 +80,33 @@ public abstract class Dialect {
     /** An expression for the time of the database, in epoch milliseconds. */
     abstract String now();
 
-    /** Has the server end the transaction within seconds if this instance falls silent, until {@link #endWrite}. */
-    void limitSilence(JdbcTemplate jdbc) {}
+    /** Reads the epoch of a cluster, and keeps others from changing it until the transaction ends. */
+    abstract void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch);
 
-    /** Selects a column of a row, and keeps others from changing that row until the transaction ends. */
-    String lockShared(String column, String from) {
-        return "SELECT " + column + " FROM " + from + " FOR UPDATE";
+    /** After a save has failed, ends the saves of frozen instances that {@link #SAVE_SILENCE} has not ended. */
+    void endStalledSaves(Database store, SQLException failure) {}
+
+    /** Returns a check that fails if later statements of this transaction violate a deferred constraint, as a failed save may have done. */
+    Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
+        return () -> {};
+    }
+
+    /** Undoes all since the statement {@code savepoint}. The transaction and the savepoint stay. */
+    void rollBackTo(JdbcTemplate jdbc, String savepoint) {
+        jdbc.execute("ROLLBACK TO " + savepoint);
+    }
+
+    /** A pool may be set to read uncommitted rows. PostgreSQL and SQLite never show them. */
+    final JdbcTemplate committedOnly(JdbcTemplate jdbc) {
+        if (this != POSTGRESQL && this != SQLITE) {
+            jdbc.execute((ConnectionCallback<Connection>) connection -> {
+                if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
+                    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+                }
+                return connection;
+            });
+        }
+        return jdbc;
     }
 
     /** Ends a query of at most so many rows. */
@@ -101,7 +138,7 @@ public abstract class Dialect {
     abstract String delete(Upsert table, String condition, int rows);
 
     /** Saves rows with distinct keys. */
-    abstract void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows);
+    abstract void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows);
 
     /**
      * The type of a column with the time of the insertion, for the history of scripts. Empty if DDL is not transactional: such a database
@@ -166,9 +203,16 @@ public abstract class Dialect {
 
     /** The type of each column, by its values. The database converts numbers and nulls to the type that the table has. */
     static List<String> types(Upsert table, List<@Nullable Object[]> rows, String text, String number) {
-        return IntStream.range(0, table.names().size())
-                .mapToObj(column -> rows.stream().anyMatch(row -> row[column] instanceof String) ? text : number)
-                .toList();
+        String[] types = new String[table.names().size()];
+        Arrays.fill(types, number);
+        for (@Nullable Object[] row : rows) {
+            for (int column = 0; column < types.length; column++) {
+                if (row[column] instanceof String) {
+                    types[column] = text;
+                }
+            }
+        }
+        return List.of(types);
     }
 
     /** The message of the database in one line. */

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -16,6 +17,12 @@ final class H2Dialect extends Dialect {
     @Override
     void beginWrite(JdbcTemplate jdbc, Duration silence) {
         jdbc.execute("BEGIN");
+    }
+
+    /** H2 has no shared locks on rows. */
+    @Override
+    void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
+        pipeline.add(SELECT_EPOCH + " FOR UPDATE", List.of(cluster), epoch);
     }
 
     @Override
@@ -67,18 +74,21 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
-        String merge = """
-                MERGE INTO %1$s old USING (VALUES (%3$s)) excluded (%2$s) ON %4$s WHEN MATCHED AND (%5$s) THEN UPDATE SET %6$s \
-                WHEN NOT MATCHED THEN INSERT (%2$s) VALUES (%7$s)""".formatted(
+    void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        List<String> types = types(table, rows, "VARCHAR_CASESENSITIVE", "BIGINT");
+        batch(pipeline.jdbc(), table.cached(this, types, () -> merge(table, types)), rows);
+    }
+
+    private static String merge(Upsert table, List<String> types) {
+        return """
+                MERGE INTO %1$s old USING (VALUES (%3$s)) excluded (%2$s) ON %4$s WHEN MATCHED THEN UPDATE SET %5$s \
+                WHEN NOT MATCHED THEN INSERT (%2$s) VALUES (%6$s)""".formatted(
                         table.table(),
                         table.columns(),
-                        Upsert.join(types(table, rows, "VARCHAR_CASESENSITIVE", "BIGINT"), "CAST(? AS %s)", ", "),
-                        Upsert.join(table.names().subList(0, table.keys()), "old.%1$s = excluded.%1$s", " AND "),
-                        table.replaces(),
+                        Upsert.join(types, "CAST(? AS %s)", ", "),
+                        Upsert.join(table.keyNames(), "old.%1$s = excluded.%1$s", " AND "),
                         table.assignments(),
                         Upsert.join(table.names(), "excluded.%s", ", "));
-        batch(jdbc, merge, rows);
     }
 
     /** A collation holds for all columns of a database. */

@@ -6,12 +6,11 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -24,30 +23,42 @@ class MysqlDialect extends Dialect {
     /** Enough for a number, or for the quotes of a text, with a separator. */
     private static final int VALUE_BYTES = 24;
 
-    /** These columns decide whether a row is replaced. Once the condition is true, it stays true while they change in this order. */
-    private static final List<String> ASSIGNED_LAST = List.of("turn", "version", "ended_at", "enlisted_at");
+    /** Rows of this size fit into any usable {@code max_allowed_packet}, so their save does not ask for it. */
+    private static final int SMALL_BYTES = 1 << 16;
+
+    private static final List<String> TIMEOUTS =
+            List.of("wait_timeout", "innodb_lock_wait_timeout", "lock_wait_timeout");
+    private static final String KEEP_TIMEOUTS = "SET " + Upsert.join(TIMEOUTS, "@dispatch_%1$s = @@%1$s", ", ");
+    private static final String RESTORE_TIMEOUTS = "SET " + Upsert.join(TIMEOUTS, "%1$s = @dispatch_%1$s", ", ");
 
     MysqlDialect(String name) {
         super(name);
     }
 
-    /** At the default level, locks on gaps would hold up the inserts of other instances and of the application. */
     @Override
     void beginWrite(JdbcTemplate jdbc, Duration silence) {
-        jdbc.execute("SET @dispatch_wait_timeout = @@wait_timeout, wait_timeout = "
-                + (silence.isZero() ? "@@wait_timeout" : silence.toSeconds()));
+        begin(jdbc, silence.isZero() ? "" : ", wait_timeout = " + silence.toSeconds());
+    }
+
+    @Override
+    void beginSave(Pipeline pipeline) {
+        long lockWait = SAVE_LOCK_WAIT.toSeconds();
+        begin(
+                pipeline.jdbc(),
+                ", wait_timeout = " + SAVE_SILENCE.toSeconds() + ", innodb_lock_wait_timeout = " + lockWait
+                        + ", lock_wait_timeout = " + lockWait);
+    }
+
+    /** At the default level, locks on gaps would hold up the inserts of other instances and of the application. */
+    private static void begin(JdbcTemplate jdbc, String timeouts) {
+        jdbc.execute(KEEP_TIMEOUTS + timeouts);
         jdbc.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
         jdbc.execute("START TRANSACTION");
     }
 
     @Override
     void endWrite(JdbcTemplate jdbc) {
-        jdbc.execute("SET wait_timeout = @dispatch_wait_timeout");
-    }
-
-    @Override
-    void limitSilence(JdbcTemplate jdbc) {
-        jdbc.execute("SET wait_timeout = 3");
+        jdbc.execute(RESTORE_TIMEOUTS);
     }
 
     @Override
@@ -56,8 +67,8 @@ class MysqlDialect extends Dialect {
     }
 
     @Override
-    String lockShared(String column, String from) {
-        return "SELECT " + column + " FROM " + from + " LOCK IN SHARE MODE";
+    void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
+        pipeline.add(SELECT_EPOCH + " LOCK IN SHARE MODE", List.of(cluster), epoch);
     }
 
     @Override
@@ -92,14 +103,17 @@ class MysqlDialect extends Dialect {
 
     /** By statements of many rows, as the drivers may send a batch row by row. */
     @Override
-    void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
-        String start = "INSERT INTO %s (%s) VALUES ".formatted(table.table(), table.columns());
-        String end = onDuplicateKey(assignments(table));
-        String values = "(" + String.join(",", Collections.nCopies(table.names().size(), "?")) + ")";
-        // A larger statement would end the connection
-        long packet = Objects.requireNonNull(jdbc.queryForObject("SELECT @@max_allowed_packet", Long.class));
-        long room = packet - start.length() - end.length();
+    void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        JdbcTemplate jdbc = pipeline.jdbc();
+        String start = "INSERT INTO " + table.table() + " (" + table.columns() + ") VALUES ";
+        String end = table.cached(this, List.of(), () -> onDuplicateKey(table.assignments()));
+        String values = "(" + table.parameters() + ")";
         long[] sizes = rows.stream().mapToLong(MysqlDialect::bytes).toArray();
+        // A larger statement would end the connection
+        long packet = Arrays.stream(sizes).sum() <= SMALL_BYTES
+                ? STATEMENT_BYTES
+                : Objects.requireNonNull(jdbc.queryForObject("SELECT @@max_allowed_packet", Long.class));
+        long room = packet - start.length() - end.length();
         for (int from = 0, to = 0; from < rows.size(); from = to) {
             long size = sizes[to++];
             if (size > room) {
@@ -116,17 +130,6 @@ class MysqlDialect extends Dialect {
                     start + String.join(",", Collections.nCopies(to - from, values)) + end,
                     statement -> bind(statement, all));
         }
-    }
-
-    /** Each assignment sees those before it, and there is no condition for all. */
-    private static String assignments(Upsert table) {
-        // An expired row first becomes that of the earliest worker, so the condition stays true when ended_at changes
-        String expire = "enlisted_at = IF(old.ended_at < %s, -1, old.enlisted_at), ".formatted(table.expiredBefore());
-        return table.changed().stream()
-                .sorted(Comparator.comparingInt(ASSIGNED_LAST::indexOf))
-                .map(column -> "%1$s = IF(%2$s, excluded.%1$s, old.%1$s)".formatted(column, table.replaces()))
-                .collect(Collectors.joining(", ", expire, ""))
-                .replace("old.", table.table() + ".");
     }
 
     /** Ends an insert with assignments that call the new row {@code excluded}. */

@@ -195,26 +195,13 @@ public final class Outbox {
     private static List<Committed> select(
             Dialect dialect, JdbcTemplate jdbc, Set<RosterId> rosters, long after, int limit) {
         String select = SELECT + (after == OutboxCursor.START ? "" : AFTER) + " ORDER BY o.id%2$s";
-        return JdbcClient.create(committedOnly(dialect, jdbc))
+        return JdbcClient.create(dialect.committedOnly(jdbc))
                 .sql(select.formatted(dialect.limit(1), dialect.limit(limit)))
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
                 .param("after", after)
                 .query((row, index) -> read(row))
                 .list();
-    }
-
-    /** A pool may be set to read uncommitted rows. PostgreSQL and SQLite never show them. */
-    private static JdbcTemplate committedOnly(Dialect dialect, JdbcTemplate jdbc) {
-        if (dialect != Dialect.POSTGRESQL && dialect != Dialect.SQLITE) {
-            jdbc.execute((ConnectionCallback<Connection>) connection -> {
-                if (connection.getTransactionIsolation() == Connection.TRANSACTION_READ_UNCOMMITTED) {
-                    connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
-                }
-                return connection;
-            });
-        }
-        return jdbc;
     }
 
     /** All rows, by roster. */

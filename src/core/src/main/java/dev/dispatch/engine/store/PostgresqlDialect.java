@@ -2,25 +2,42 @@ package dev.dispatch.engine.store;
 
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** PostgreSQL, also behind a pooler that gives each transaction another session. */
 final class PostgresqlDialect extends Dialect {
+    /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
+    private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED";
+
+    private static final String LIMIT_SILENCE = "SET LOCAL idle_in_transaction_session_timeout = ";
+    private static final String LOCK_TIMEOUT = "55P03";
+
+    /** Ends the sessions of this user that have changed marks of this store, and wait for the rest of a statement. */
+    private static final String END_STALLED = """
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = current_user \
+            AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - ? * interval '1 second' \
+            AND pid IN (SELECT pid FROM pg_locks WHERE relation = ?::regclass AND mode = 'RowExclusiveLock')""";
+
     PostgresqlDialect() {
         super("postgresql");
     }
 
-    /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
     @Override
     void beginWrite(JdbcTemplate jdbc, Duration silence) {
-        String limit =
-                silence.isZero() ? "" : "; SET LOCAL idle_in_transaction_session_timeout = " + silence.toMillis();
-        jdbc.execute("BEGIN ISOLATION LEVEL READ COMMITTED" + limit);
+        jdbc.execute(silence.isZero() ? BEGIN : BEGIN + "; " + LIMIT_SILENCE + silence.toMillis());
+    }
+
+    @Override
+    void beginSave(Pipeline pipeline) {
+        pipeline.add(BEGIN);
+        pipeline.add(LIMIT_SILENCE + SAVE_SILENCE.toMillis());
+        pipeline.add("SET LOCAL lock_timeout = " + SAVE_LOCK_WAIT.toMillis());
     }
 
     @Override
@@ -28,14 +45,25 @@ final class PostgresqlDialect extends Dialect {
         return "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
     }
 
+    /** Not by {@code FOR SHARE}: that lock overtakes a waiting update, so overlapping saves would starve a change of the member list. */
     @Override
-    void limitSilence(JdbcTemplate jdbc) {
-        jdbc.execute("SET LOCAL idle_in_transaction_session_timeout = '3s'");
+    void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
+        pipeline.add("LOCK TABLE dispatch_cluster IN SHARE MODE");
+        pipeline.add(PostgresqlStatements.onPrimary(SELECT_EPOCH), List.of(cluster), epoch);
+    }
+
+    /** A session that has received only a part of a statement is not idle, and no timeout of the server ends it. */
+    @Override
+    void endStalledSaves(Database store, SQLException failure) {
+        if (LOCK_TIMEOUT.equals(failure.getSQLState())) {
+            String marks = store.qualify(" dispatch_marks").strip();
+            var unused = store.query(jdbc -> jdbc.queryForList(END_STALLED, SAVE_SILENCE.toSeconds(), marks));
+        }
     }
 
     @Override
-    String lockShared(String column, String from) {
-        return "SELECT " + column + " FROM " + from + " FOR SHARE";
+    Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
+        return () -> jdbc.execute("SET CONSTRAINTS ALL IMMEDIATE");
     }
 
     @Override
@@ -74,18 +102,24 @@ final class PostgresqlDialect extends Dialect {
 
     /** By one statement with an array for each column, which is faster than a batch. */
     @Override
-    void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
+    void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
-        List<String> parameters = types.stream().map("?::%s[]"::formatted).toList();
-        List<@Nullable Object[]> columns = IntStream.range(0, types.size())
-                .mapToObj(column -> rows.stream().map(row -> row[column]).toArray())
-                .toList();
-        jdbc.update(table.onConflict("SELECT * FROM unnest", parameters), statement -> {
-            for (int column = 0; column < types.size(); column++) {
-                statement.setArray(
-                        column + 1, statement.getConnection().createArrayOf(types.get(column), columns.get(column)));
+        String sql = table.cached(
+                this, types, () -> table.onConflict("SELECT * FROM unnest", Upsert.join(types, "?::%s[]", ", ")));
+        pipeline.add(sql, arrays(types, rows), count -> {});
+    }
+
+    /** An array for each column. */
+    static List<Pipeline.ArrayValue> arrays(List<String> types, List<@Nullable Object[]> rows) {
+        List<Pipeline.ArrayValue> arrays = new ArrayList<>();
+        for (int column = 0; column < types.size(); column++) {
+            List<@Nullable Object> values = new ArrayList<>(rows.size());
+            for (@Nullable Object[] row : rows) {
+                values.add(row[column]);
             }
-        });
+            arrays.add(new Pipeline.ArrayValue(types.get(column), values));
+        }
+        return arrays;
     }
 
     @Override

@@ -2,12 +2,14 @@ package dev.dispatch.engine.store;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** SQLite 3.37 and later. */
@@ -29,8 +31,38 @@ final class SqliteDialect extends Dialect {
 
     /** A transaction that writes has locked the whole file. */
     @Override
-    String lockShared(String column, String from) {
-        return "SELECT " + column + " FROM " + from;
+    void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
+        pipeline.add(SELECT_EPOCH, List.of(cluster), epoch);
+    }
+
+    /** SQLite defers only foreign keys. Their check reads all tables, and may find older violations. */
+    @Override
+    Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
+        if (!message(failure).contains("FOREIGN KEY")) {
+            return () -> {};
+        }
+        Supplier<Integer> violations =
+                () -> jdbc.queryForList("PRAGMA foreign_key_check").size();
+        int before = violations.get();
+        return () -> {
+            if (violations.get() > before) {
+                throw new DataIntegrityViolationException(message(failure), failure);
+            }
+        };
+    }
+
+    @Override
+    void rollBackTo(JdbcTemplate jdbc, String savepoint) {
+        try {
+            super.rollBackTo(jdbc, savepoint);
+        } catch (DataAccessException e) {
+            if (!String.valueOf(e.getMessage()).contains("no such savepoint")) {
+                throw e;
+            }
+            // A trigger has ended the transaction with RAISE(ROLLBACK)
+            beginWrite(jdbc, Duration.ZERO);
+            jdbc.execute(savepoint);
+        }
     }
 
     @Override
@@ -50,8 +82,11 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    void save(JdbcTemplate jdbc, Upsert table, List<@Nullable Object[]> rows) {
-        batch(jdbc, table.onConflict("VALUES", Collections.nCopies(table.names().size(), "?")), rows);
+    void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        batch(
+                pipeline.jdbc(),
+                table.cached(this, List.of(), () -> table.onConflict("VALUES", table.parameters())),
+                rows);
     }
 
     @Override

@@ -23,16 +23,15 @@ final class WorkerRow {
             failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, term, exact_state, \
             finished, cause, attempts, stamp""";
 
-    /** A version replaces an earlier one. It also replaces an equal one, as a merge can change the state and raise the turn. An end is final. */
-    static final Upsert UPSERT = new Upsert(
-            TABLE,
-            COLUMNS,
-            3,
-            "old.ended_at IS NULL AND (excluded.ended_at IS NOT NULL OR (excluded.version, excluded.turn) >= (old.version, old.turn))");
+    static final Upsert UPSERT = new Upsert(TABLE, COLUMNS, 3);
 
     private static final long STAMP_FACTOR = 1_000_000_007;
 
     private WorkerRow() {}
+
+    static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
+        return values(roster, worker, 0);
+    }
 
     static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker, long term) {
         WorkerEntry entry = WorkerEntry.of(worker);

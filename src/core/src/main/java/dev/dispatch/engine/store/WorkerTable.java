@@ -4,6 +4,8 @@ import static dev.dispatch.engine.store.WorkerRow.TABLE;
 import static dev.dispatch.engine.store.WorkerRow.UPSERT;
 
 import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.roster.Checkpoint;
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -22,6 +24,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -36,7 +39,7 @@ import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** The workers whose turns run once, in {@code dispatch_workers}. Every method can throw a {@link StoreException}. Not thread-safe. */
-class WorkerTable extends Database implements StoreTable {
+class WorkerTable extends Database implements FencedTable {
 
     // The size of a batch, as far as the largest state allows
     private static final int BATCH_BYTES = 32 << 20;
@@ -62,6 +65,7 @@ class WorkerTable extends Database implements StoreTable {
     private final String cluster;
 
     private final WorkerSchema schema = new WorkerSchema(this);
+    private final EmbeddedCommits embedded = new EmbeddedCommits(this);
     private final EndedRows ended = new EndedRows(this);
 
     /** The kinds of this application, until the table has been checked for others. */
@@ -74,8 +78,8 @@ class WorkerTable extends Database implements StoreTable {
 
     private boolean wasOpened;
 
-    /** A row that ended before this time is only there to be found. It changes once a minute, and so does the statement of a save. */
-    private long expiredBefore;
+    /** The marks after {@link #isolate}. */
+    private @Nullable Map<RosterId, Mark> isolatedMarks;
 
     /** In bytes, of all that were loaded or saved. */
     private int largestState;
@@ -171,9 +175,11 @@ class WorkerTable extends Database implements StoreTable {
     }
 
     private void requireEpoch(JdbcTemplate jdbc, long epoch) {
-        dialect().limitSilence(jdbc);
-        String select = dialect().lockShared("epoch", "dispatch_cluster WHERE name = ?");
-        if (!jdbc.query(select, (row, index) -> row.getLong(1), cluster).contains(epoch)) {
+        Pipeline pipeline = new Pipeline(dialect(), jdbc);
+        List<Long> stored = new ArrayList<>();
+        dialect().lockEpoch(pipeline, cluster, stored::add);
+        pipeline.flush();
+        if (!stored.contains(epoch)) {
             throw new StoreException.Superseded();
         }
     }
@@ -203,7 +209,7 @@ class WorkerTable extends Database implements StoreTable {
                             kind));
             expected = null;
         }
-        expiredBefore = now - now % 60_000 - ENDS_MILLIS;
+
         ended.deleteOld(loaded, now);
         return Set.of();
     }
@@ -246,9 +252,7 @@ class WorkerTable extends Database implements StoreTable {
 
     @Override
     protected boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
-        if (!old.lives() && old.endedAt() < expiredBefore) {
-            return true;
-        }
+
         return next.enlistedAt() == old.enlistedAt()
                 ? old.lives() && (!next.lives() || AGE.compare(next, old) >= 0)
                 : next.enlistedAt() > old.enlistedAt();
@@ -275,7 +279,7 @@ class WorkerTable extends Database implements StoreTable {
         Map<Row, String> rejected = save(
                 workers,
                 batchSize(),
-                UPSERT.expiringBefore(expiredBefore),
+                UPSERT,
                 row -> WorkerRow.values(row.roster(), row.worker(), termOf(row, earliestTerms)),
                 (jdbc, rows) -> Outbox.delete(jdbc, rows.stream().flatMap(applied)));
         // Left are the rows that found no worker, and those of rejected workers, which must not be applied again
@@ -302,6 +306,40 @@ class WorkerTable extends Database implements StoreTable {
         return own < earliestTerms.getOrDefault(row.roster(), 0L) ? own : Math.max(own, term());
     }
 
+    /** Keeps the marks in memory, so that tests that share a database and kinds do not fence each other. Must precede the first load. */
+    void isolate() {
+        isolatedMarks = new HashMap<>();
+    }
+
+    @Override
+    public Map<RosterId, Mark> marks(Set<RosterId> rosters) {
+        Map<RosterId, Mark> stored = isolatedMarks != null
+                ? isolatedMarks
+                : MarkTable.read(this, rosters.stream().map(RosterId::kind).collect(Collectors.toSet()));
+        return rosters.stream().collect(Collectors.toMap(id -> id, id -> stored.getOrDefault(id, Mark.NONE)));
+    }
+
+    @Override
+    public Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+        Map<RosterId, Mark> isolated = isolatedMarks;
+        Commit commit = new Commit(this, cluster, epoch, now);
+        for (Map.Entry<RosterId, Checkpoint> roster : new TreeMap<>(checkpoints).entrySet()) {
+            Checkpoint checkpoint = roster.getValue();
+            if (isolated == null) {
+                commit.addMark(roster.getKey(), checkpoint);
+            } else if (!checkpoint.from().equals(isolated.getOrDefault(roster.getKey(), Mark.NONE))) {
+                return new StaleMark();
+            }
+            commit.addRows(roster.getKey(), checkpoint);
+            checkpoint.workers().forEach(this::measure);
+        }
+        Outcome outcome = embedded.run(commit);
+        if (isolated != null && outcome instanceof Committed) {
+            checkpoints.forEach((id, checkpoint) -> isolated.put(id, checkpoint.to()));
+        }
+        return outcome;
+    }
+
     @Override
     public Optional<WorkerSnapshot> find(RosterId roster, String name) {
         String select = UPSERT.select() + "WHERE kind = ? AND roster = ? AND name = ?";
@@ -310,17 +348,26 @@ class WorkerTable extends Database implements StoreTable {
                 .findFirst();
     }
 
-    /**
-     * Builds rosters of the workers that live, and of those that ended within the last hour. Reads each row once at most, and less than a
-     * page of other rosters after each of these.
-     */
     @Override
     public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
         long term = requireHeld().term();
-        Map<RosterId, List<Receipt>> outbox = query(Outbox::pending);
-        NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>();
-        rosters.forEach(id -> rest.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
-        rest.values().forEach(roster -> roster.enter(term));
+        Map<RosterId, WorkerRoster> empty = new TreeMap<>();
+        rosters.forEach(id -> empty.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
+        empty.values().forEach(roster -> roster.enter(term));
+        fill(empty, now, complete -> {
+            var unused = receiver.applyAsInt(new TreeMap<>(complete));
+        });
+    }
+
+    /**
+     * Loads the workers that live, and those that ended within the last hour. Reads each row once at most, and less than a page of other
+     * rosters after each of these.
+     */
+    @Override
+    public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
+        Map<RosterId, List<Receipt>> outbox =
+                query(jdbc -> Outbox.pending(dialect().committedOnly(jdbc)));
+        NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>(empty);
         String after = BEFORE_NAMES;
         while (!rest.isEmpty()) {
             int size = batchSize();
@@ -338,7 +385,7 @@ class WorkerTable extends Database implements StoreTable {
                     ? rest.headMap(last.roster())
                     : dialect().pagesByKind() ? rest.headMap(new RosterId(kind, Integer.MAX_VALUE)) : rest;
             complete.forEach((id, roster) -> outbox.getOrDefault(id, List.of()).forEach(roster::awaitOutbox));
-            var unused = receiver.applyAsInt(new TreeMap<>(complete));
+            receiver.accept(new TreeMap<>(complete));
             complete.clear();
         }
     }
@@ -373,7 +420,7 @@ class WorkerTable extends Database implements StoreTable {
                 .collect(Collectors.joining(", "));
         String select = "SELECT %s FROM dispatch_workers WHERE %s ORDER BY kind, roster, name%s"
                 .formatted(columns, dialect().afterKey(), dialect().limit(size));
-        List<Paged> page = query(jdbc -> JdbcClient.create(jdbc)
+        List<Paged> page = query(jdbc -> JdbcClient.create(dialect().committedOnly(jdbc))
                 .sql(select)
                 .params(Map.of("kind", first.kind(), "roster", first.key(), "name", after, "since", since))
                 .query(reader)

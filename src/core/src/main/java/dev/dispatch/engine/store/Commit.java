@@ -1,0 +1,162 @@
+package dev.dispatch.engine.store;
+
+import static dev.dispatch.engine.store.WorkerRow.UPSERT;
+
+import dev.dispatch.engine.roster.Checkpoint;
+import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.Rejection;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.FencedTable.Committed;
+import dev.dispatch.engine.store.FencedTable.Outcome;
+import dev.dispatch.engine.store.FencedTable.Rejected;
+import dev.dispatch.engine.store.FencedTable.StaleEpoch;
+import dev.dispatch.engine.store.FencedTable.StaleMark;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The transaction of one {@link FencedTable#commit}. It moves the marks, writes the rows, and checks the epoch. The epoch comes last, so a long
+ * save does not delay a change of the member list.
+ */
+final class Commit {
+    // The limits of a statement. The next one must be ready well within Dialect.SAVE_SILENCE
+    private static final int CHUNK_ROWS = 1_000;
+    private static final int CHUNK_BYTES = 2 << 20;
+
+    private static final String LIVING = " WHERE kind = ? AND roster = ? AND ended_at IS NULL";
+
+    /** A row to write. {@code worker} is null for a living row that a full checkpoint lacks. */
+    private record Change(
+            RosterId roster, String name, @Nullable WorkerSnapshot worker) {
+        int bytes() {
+            return worker == null ? 0 : WorkerEntry.of(worker).state().length;
+        }
+    }
+
+    private final Database store;
+    private final String cluster;
+    private final long epoch;
+    private final long now;
+    private final List<MarkTable.Move> moves = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
+    private final List<Receipt> receipts = new ArrayList<>();
+
+    Commit(Database store, String cluster, long epoch, long now) {
+        this.store = store;
+        this.cluster = cluster;
+        this.epoch = epoch;
+        this.now = now;
+    }
+
+    /** Adds the compare-and-set of a checkpoint. Rosters must come in their order. */
+    void addMark(RosterId roster, Checkpoint checkpoint) {
+        moves.add(new MarkTable.Move(roster.kind(), roster.key(), checkpoint.from(), checkpoint.to()));
+    }
+
+    /** Adds the workers and receipts of a checkpoint. Rosters must come in their order. */
+    void addRows(RosterId roster, Checkpoint checkpoint) {
+        Map<String, Change> byName = new TreeMap<>();
+        if (checkpoint.isFull()) {
+            // This read needs no lock: if another save follows it, the mark is stale
+            store.query(jdbc -> jdbc.queryForList(
+                            "SELECT name FROM dispatch_workers" + LIVING, String.class, roster.kind(), roster.key()))
+                    .forEach(name -> byName.put(name, new Change(roster, name, null)));
+            checkpoint.skipped().forEach(byName::remove);
+        }
+        checkpoint.workers().forEach(worker -> byName.put(worker.name(), new Change(roster, worker.name(), worker)));
+        changes.addAll(byName.values());
+        receipts.addAll(checkpoint.receipts());
+    }
+
+    Outcome run() {
+        try {
+            return store.attempt(pipeline -> save(pipeline, changes), Committed.class::isInstance);
+        } catch (StoreException e) {
+            if (e.getCause() instanceof SQLException cause) {
+                if (store.dialect().rejectsRow(cause)) {
+                    return findRejected(e, cause);
+                }
+                store.dialect().endStalledSaves(store, cause);
+            }
+            throw e;
+        }
+    }
+
+    private Outcome save(Pipeline pipeline, List<Change> rows) {
+        AtomicLong moved = new AtomicLong();
+        MarkTable.move(store.dialect(), pipeline, moves, moved::addAndGet);
+        if (!rows.isEmpty()) {
+            write(pipeline, rows);
+        }
+        if (!receipts.isEmpty()) {
+            Outbox.delete(pipeline.jdbc(), receipts.stream());
+        }
+        AtomicLong storedEpoch = new AtomicLong();
+        if (epoch != 0) {
+            store.dialect().lockEpoch(pipeline, cluster, storedEpoch::set);
+        }
+        pipeline.flush();
+        if (storedEpoch.get() != epoch) {
+            return new StaleEpoch();
+        }
+        return moved.get() == moves.size() ? new Committed() : new StaleMark();
+    }
+
+    /** The last chunk may stay in the pipeline. */
+    private void write(Pipeline pipeline, List<Change> rows) {
+        int from = 0;
+        long bytes = 0;
+        for (int to = 0; to < rows.size(); to++) {
+            if (to - from == CHUNK_ROWS || bytes >= CHUNK_BYTES) {
+                writeChunk(pipeline, rows.subList(from, to));
+                pipeline.flush();
+                from = to;
+                bytes = 0;
+            }
+            bytes += rows.get(to).bytes();
+        }
+        writeChunk(pipeline, rows.subList(from, rows.size()));
+    }
+
+    private void writeChunk(Pipeline pipeline, List<Change> rows) {
+        List<@Nullable Object[]> workers = new ArrayList<>();
+        List<Object[]> ends = new ArrayList<>();
+        for (Change row : rows) {
+            if (row.worker() == null) {
+                ends.add(new Object[] {now, row.roster().kind(), row.roster().key(), row.name()});
+            } else {
+                workers.add(WorkerRow.values(row.roster(), row.worker()));
+            }
+        }
+        if (!ends.isEmpty()) {
+            pipeline.jdbc().batchUpdate("UPDATE dispatch_workers SET ended_at = ?" + LIVING + " AND name = ?", ends);
+        }
+        store.dialect().save(pipeline, UPSERT, workers);
+    }
+
+    /** Commits nothing. Throws the failure again if it is not that of certain rows. */
+    private Outcome findRejected(StoreException failure, SQLException cause) {
+        Outcome withoutRows = store.attempt(pipeline -> save(pipeline, List.of()), outcome -> false);
+        if (!(withoutRows instanceof Committed)) {
+            return withoutRows;
+        }
+        Map<Change, String> reasons = store.attempt(
+                pipeline -> new RejectionSearch<Change>(store.dialect(), pipeline, cause, rows -> write(pipeline, rows))
+                        .among(changes),
+                found -> false);
+        if (reasons.isEmpty()) {
+            throw failure;
+        }
+        Map<RosterId, List<Rejection>> rows = new HashMap<>();
+        reasons.forEach((row, reason) ->
+                rows.computeIfAbsent(row.roster(), roster -> new ArrayList<>()).add(new Rejection(row.name(), reason)));
+        return new Rejected(rows);
+    }
+}

@@ -1,0 +1,59 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.store.FencedTable.Committed;
+import dev.dispatch.engine.store.FencedTable.Outcome;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds to each {@link Commit} what a server does by itself: fair locks for SQLite, and durability for H2. Not thread-safe. */
+final class EmbeddedCommits {
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
+
+    private static final Logger log = LoggerFactory.getLogger(EmbeddedCommits.class);
+
+    private final Database store;
+    private long pausedUntil = System.nanoTime();
+    private boolean maySync = true;
+
+    EmbeddedCommits(Database store) {
+        this.store = store;
+    }
+
+    Outcome run(Commit commit) {
+        Outcome outcome = store.dialect() == Dialect.SQLITE ? runAfterPause(commit) : commit.run();
+        if (store.dialect() == Dialect.H2 && maySync && outcome instanceof Committed) {
+            sync();
+        }
+        return outcome;
+    }
+
+    /** Writers of SQLite poll for its lock. Saves leave the file free for a fifth of the time, or heartbeats and the application would starve. */
+    private Outcome runAfterPause(Commit commit) {
+        while (pausedUntil - System.nanoTime() > 0) {
+            LockSupport.parkNanos(pausedUntil - System.nanoTime());
+        }
+        long start = System.nanoTime();
+        Outcome outcome = commit.run();
+        long end = System.nanoTime();
+        pausedUntil = end + Math.min((end - start) / 4, MAX_PAUSE.toNanos());
+        return outcome;
+    }
+
+    /** H2 writes a commit only after its {@code WRITE_DELAY}. That setting belongs to the application. */
+    private void sync() {
+        try {
+            var unused = store.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
+        } catch (StoreException e) {
+            if (!(e.getCause() instanceof SQLException cause && Dialect.DENIED.equals(Dialect.H2.remedy(cause)))) {
+                throw e;
+            }
+            maySync = false;
+            log.warn(
+                    "{} is H2, and this user may not flush its file; a crash can lose acknowledged calls unless the user has admin rights",
+                    store.place);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package dev.dispatch.engine.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.roster.Checkpoint;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.FencedTable.Committed;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Makes and commits checkpoints without a roster. */
+final class Checkpoints {
+    private Checkpoints() {}
+
+    /** {@link Mark#NONE} for 0. Hashes use all 64 bits. */
+    static Mark mark(long number) {
+        return new Mark(number, number * 0x9E3779B97F4A7C15L);
+    }
+
+    static List<WorkerSnapshot> workers(String... names) {
+        return Stream.of(names)
+                .map(name -> WorkerTableTests.worker(name, 1, "{}", null, 0))
+                .toList();
+    }
+
+    static String[] numbered(int count) {
+        return IntStream.range(0, count).mapToObj(number -> "w" + number).toArray(String[]::new);
+    }
+
+    /** From the mark of this number to the next. */
+    static Checkpoint checkpoint(long from, String... names) {
+        return checkpoint(mark(from), workers(names), List.of());
+    }
+
+    static Checkpoint checkpoint(Mark from, List<WorkerSnapshot> workers, List<Receipt> receipts) {
+        return new Checkpoint(from, mark(from.number() + 1), workers, false, List.of(), receipts, List.of());
+    }
+
+    static void save(WorkerTable table, Map<RosterId, List<WorkerSnapshot>> workers) {
+        save(table, workers, Map.of());
+    }
+
+    /** Commits from the stored marks, without a member list. */
+    static void save(
+            WorkerTable table, Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
+        Map<RosterId, Checkpoint> checkpoints = new HashMap<>();
+        table.marks(workers.keySet())
+                .forEach((id, stored) -> checkpoints.put(
+                        id,
+                        checkpoint(stored, workers.getOrDefault(id, List.of()), receipts.getOrDefault(id, List.of()))));
+        assertThat(table.commit(0, checkpoints, 0)).isEqualTo(new Committed());
+    }
+}
