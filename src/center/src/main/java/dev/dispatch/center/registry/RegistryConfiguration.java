@@ -53,7 +53,7 @@ class RegistryConfiguration {
     @Bean
     RosterMerges rosterMerges(HazelcastInstance hazelcast, Rosters rosters, TaskFailures failures) {
         IMap<UUID, PlannedTermination> plans = hazelcast.getMap(PlannedTerminations.MAP);
-        return new RosterMerges(hazelcast, rosters, () -> copy(plans), failures);
+        return new RosterMerges(rosters, () -> copy(plans), failures).listenTo(hazelcast);
     }
 
     private static List<Supplier<CompletionStage<Boolean>>> copy(IMap<UUID, PlannedTermination> plans) {

@@ -14,6 +14,7 @@ import dev.dispatch.engine.store.StoreTable;
 import dev.dispatch.engine.store.StoreTable.Row;
 import dev.dispatch.engine.store.TableNames;
 import dev.dispatch.engine.store.Upsert;
+import dev.dispatch.engine.store.WriteBehindTable;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -166,7 +167,7 @@ class HeroDatabase extends Database {
         Map<Integer, List<WorkerSnapshot>> living = heroes.stream()
                 .filter(stored -> stored.hero().lives())
                 .collect(Collectors.groupingBy(Stored::run, Collectors.mapping(Stored::hero, Collectors.toList())));
-        HeroRoster loaded = HeroRoster.stored(states, now * StoreTable.POSITIONS_PER_MILLI);
+        HeroRoster loaded = HeroRoster.stored(states, now * WriteBehindTable.POSITIONS_PER_MILLI);
         heroes.stream()
                 .map(Stored::hero)
                 .filter(hero -> !hero.lives())

@@ -14,9 +14,9 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.Database;
 import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.engine.store.StoreException;
-import dev.dispatch.engine.store.StoreLoop;
-import dev.dispatch.engine.store.StoreTable;
 import dev.dispatch.engine.store.StoreTable.Row;
+import dev.dispatch.engine.store.WriteBehindLoop;
+import dev.dispatch.engine.store.WriteBehindTable;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -39,11 +39,11 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.stereotype.Component;
 
 /**
- * The heroes as the {@link StoreLoop} sees them, and the present {@link Run} of the cluster. While that run lasts, each center reports in the
+ * The heroes as the {@link WriteBehindLoop} sees them, and the present {@link Run} of the cluster. While that run lasts, each center reports in the
  * store that the cluster is alive, and the oldest one deletes heroes that ended long ago.
  */
 @Component
-class HeroTable implements StoreTable {
+class HeroTable implements WriteBehindTable {
     /** The map with the number of the present run. */
     static final String MAP = "runs";
 
@@ -238,11 +238,6 @@ class HeroTable implements StoreTable {
     @Override
     public boolean createsFile(Set<RosterId> own) {
         return isOldest();
-    }
-
-    @Override
-    public boolean replaysTurns() {
-        return true;
     }
 
     @Override

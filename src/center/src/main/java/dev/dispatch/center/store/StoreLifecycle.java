@@ -6,8 +6,8 @@ import dev.dispatch.engine.cluster.member.LifecyclePhase;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.store.StoreLoop;
 import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.store.WriteBehindLoop;
 import java.time.InstantSource;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -19,7 +19,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.stereotype.Component;
 
 /**
- * Runs the {@link StoreLoop} while this center is a member.
+ * Runs the {@link WriteBehindLoop} while this center is a member.
  *
  * <p>The store is opened before this center gets rosters, so a store that refuses the center ends the start without disturbing others.
  * If the store was down at the start, a refusal comes later; it is published as an event, and ends the center then.
@@ -30,7 +30,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
 
     private final Rosters rosters;
     private final Instances instances;
-    private final StoreLoop loop;
+    private final WriteBehindLoop loop;
     private final DispatchProperties.Store settings;
     private volatile boolean running;
 
@@ -45,7 +45,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
             ApplicationEventPublisher events) {
         this.rosters = rosters;
         this.instances = instances;
-        this.loop = new StoreLoop(table, status, failures.of("store"), clusterClock, System::nanoTime);
+        this.loop = new WriteBehindLoop(table, status, failures.of("store"), clusterClock, System::nanoTime);
         this.settings = properties.store();
         table.onRefusal = reason -> {
             if (running && table.canLeave()) {

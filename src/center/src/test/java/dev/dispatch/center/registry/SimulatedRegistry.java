@@ -8,7 +8,7 @@ import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.Announcements;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.HeapCapacity;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
@@ -56,7 +56,7 @@ public final class SimulatedRegistry {
             DispatchProperties properties) {
         LocalInstance self = stub(LocalInstance.class, Map.of("id", id, "city", () -> ""));
         centers = stub(
-                Instances.class, Map.of("self", () -> self, "areEnough", () -> true, "mandate", () -> Mandate.ALWAYS));
+                Instances.class, Map.of("self", () -> self, "areEnough", () -> true, "permit", () -> Permit.ALWAYS));
         RosterMerges rosterMerges =
                 stub(RosterMerges.class, Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean));
         rosters = new RegistryConfiguration().rosters(hazelcast, centers, properties);

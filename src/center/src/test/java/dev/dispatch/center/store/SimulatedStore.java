@@ -13,9 +13,9 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.Dialect;
 import dev.dispatch.engine.store.RosterId;
-import dev.dispatch.engine.store.StoreLoop;
 import dev.dispatch.engine.store.StoreStatus;
 import dev.dispatch.engine.store.StoreTable.Row;
+import dev.dispatch.engine.store.WriteBehindLoop;
 import dev.dispatch.testing.TestSettings;
 import java.time.InstantSource;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class SimulatedStore {
     /** What one center does with its store: the product's classes. */
     public final class Center {
         private final StoreStatus status = new StoreStatus(Meters.NONE);
-        private final StoreLoop loop;
+        private final WriteBehindLoop loop;
 
         /** Stands still: only {@link #beat} makes a heartbeat due. */
         private long nanoTime;
@@ -102,7 +102,7 @@ public final class SimulatedStore {
                     new TreeSet<>(ids).forEach(action); // threads of its own would not be simulated
                 }
             };
-            loop = new StoreLoop(table, status, failures, clock, () -> nanoTime);
+            loop = new WriteBehindLoop(table, status, failures, clock, () -> nanoTime);
             loop.serve(Map.of(HeroDatabase.KIND, rosters), false);
         }
 

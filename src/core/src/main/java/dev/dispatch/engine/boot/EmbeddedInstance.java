@@ -12,6 +12,7 @@ import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.ProtocolTypes;
 import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -53,6 +54,7 @@ class EmbeddedInstance {
             config.addMapConfig(stackTraces);
             CompactType.register(config, ProtocolTypes.ofWorkers());
             KindDirectory.configure(config);
+            Acknowledgments.configure(config);
         };
     }
 

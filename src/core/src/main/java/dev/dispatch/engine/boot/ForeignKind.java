@@ -1,6 +1,7 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -57,11 +58,6 @@ final class ForeignKind implements OutboxRelay.Kind {
         return isDeployed && runner.relayed().isWritable();
     }
 
-    @Override
-    public long term() {
-        return runner.relayed().term();
-    }
-
     /** The row waits, because only the bean knows the schedule of the new state. */
     @Override
     public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, Result row) {
@@ -75,21 +71,21 @@ final class ForeignKind implements OutboxRelay.Kind {
             return true;
         }
         return CompletableFuture.allOf(rosters.all().stream()
-                        .map(key -> rosters.submit(key, new WorkerCommand.ListRest())
-                                .toCompletableFuture())
+                        .map(key ->
+                                rosters.submit(key, new SaveCommand.ListRest()).toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
-                .thenCompose(listed -> rosters.findUnsaved(rosters.all(), 0))
+                .thenCompose(listed -> rosters.submit(rosters.all(), new SaveCommand.Summarize()))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join()
                 .values()
                 .stream()
-                .allMatch(changes -> changes.waiting() == 0 && !changes.incomplete());
+                .noneMatch(roster -> roster.isLoaded() && roster.needsSave());
     }
 
     /** Has the rosters of this instance loaded again when the kind returns, because another application may change their rows meanwhile. */
     void invalidate() {
         if (rosters().areStored()) {
-            rosters().retireLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+            rosters().unloadLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
         }
     }
 }

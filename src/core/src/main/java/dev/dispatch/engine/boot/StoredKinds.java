@@ -1,8 +1,6 @@
 package dev.dispatch.engine.boot;
 
-import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.WakeStore;
 import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.WorkerStore;
 import java.time.Duration;
@@ -23,9 +21,8 @@ final class StoredKinds {
         rosters.put(description.name(), kind.rosters());
     }
 
-    /** {@code isAwaited} says whether callers wait for the store. */
-    void start(WorkerStore store, HazelcastInstance member, boolean isAwaited) {
-        WakeStore.listen(member, store.relay(relayed));
-        store.start(rosters, keepEnded, isAwaited);
+    void start(WorkerStore store) {
+        store.relay(relayed);
+        store.start(rosters, keepEnded);
     }
 }

@@ -324,6 +324,7 @@ final class WorkerEngine
         DispatchProperties properties = context.getBean(DispatchProperties.class);
         TaskFailures failures = context.getBean(TaskFailures.class);
         store = WorkerStore.open(properties, database, failures);
+        store.filter(opened -> context.containsBean(TestIsolation.MEMBER)).ifPresent(WorkerStore::isolate);
         membership = store.filter(opened -> !context.containsBean(TestIsolation.MEMBER))
                 .map(opened -> new MembershipService(opened.instances(), properties, Set.copyOf(ownKinds), failures));
         return membership.orElse(null);
@@ -342,6 +343,8 @@ final class WorkerEngine
         TaskFailures failures = context.getBean(TaskFailures.class);
         kinds.forEach((kind, runner) ->
                 clients.put(kind, runner.connect(member, instances(), store.isPresent(), properties, failures)));
+        kinds.forEach((kind, runner) -> runner.checkSpelling(Objects.requireNonNull(clients.get(kind)), store));
+        store.ifPresent(opened -> opened.connect(member, instances()));
         watch = clients.values().stream()
                 .findAny()
                 .map(any -> ClusterWatch.start(member, any, clock, failures.of("cluster-watch")));
@@ -358,8 +361,8 @@ final class WorkerEngine
         context.getBean(Drain.class).awaitTurns(() -> kinds.values().stream().allMatch(KindRunner::isIdle));
         StoredKinds stored = new StoredKinds();
         kinds.values().forEach(runner -> stored.put(Description.of(runner.kind()), runner.relayed()));
-        boolean isAwaited = properties.store().acknowledge() == DispatchProperties.Acknowledge.STORED;
-        store.ifPresent(opened -> stored.start(opened, member, isAwaited));
+        store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.committer()::noticeChange)));
+        store.ifPresent(stored::start);
         KindDirectory directory = new KindDirectory(
                 member,
                 instances(),
@@ -371,9 +374,8 @@ final class WorkerEngine
             RosterClient client = clients.computeIfAbsent(
                     description.name(),
                     name -> kind.runner.connect(member, instances(), store.isPresent(), properties, failures));
-            // Without turns and calls of the application, a runner needs neither the store nor a pool
-            kind.runner.start(
-                    member, client, watch.orElseThrow(), heap, Optional.empty(), List.of(), clusterClock, failures);
+            // Without turns, a runner needs no pool
+            kind.runner.start(member, client, watch.orElseThrow(), heap, store, List.of(), clusterClock, failures);
             return kind;
         };
         foreign = watch.map(

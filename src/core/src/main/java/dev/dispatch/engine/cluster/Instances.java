@@ -21,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +64,6 @@ public class Instances {
 
     private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
     private volatile Gate gate = Gate.OPEN;
-
-    private volatile Supplier<Mandate> quorum = () -> Mandate.ALWAYS;
 
     Instances(
             HazelcastInstance hazelcast,
@@ -247,16 +244,6 @@ public class Instances {
     /** The time of the cluster, in epoch milliseconds. */
     public long clusterTime() {
         return clock.millis();
-    }
-
-    /** Has a quorum decide whether this instance may act; to be called before the start. */
-    public void obey(Supplier<Mandate> decision) {
-        quorum = decision;
-    }
-
-    /** A local read that knows of each member that was lost before the call. */
-    public Mandate mandate() {
-        return quorum.get();
     }
 
     /** Whether there are enough instances to take turns and to accept commands. Drained ones do not count. */

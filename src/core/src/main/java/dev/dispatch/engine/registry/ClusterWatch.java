@@ -18,7 +18,7 @@ import org.springframework.util.ErrorHandler;
 
 /** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
 public final class ClusterWatch {
-    /** Events announce members and moves of rosters. Only the poll notices a new mandate, a freeze or a step of the clock. */
+    /** Events announce members, permits and moves of rosters. Only the poll notices a freeze or a step of the clock. */
     private static final long PAUSE_MILLIS = 500;
 
     /** A pause adds to the length of a freeze, so it must be short beside the time that detects a failure. */
@@ -51,9 +51,12 @@ public final class ClusterWatch {
     /** Starts a thread. The client can be that of any kind, as all kinds have their rosters at the same instances. */
     public static ClusterWatch start(
             HazelcastInstance member, RosterClient client, InstantSource clock, ErrorHandler failures) {
-        FreezeDetector freezes =
-                new FreezeDetector(client.properties().cluster().failureDetection());
-        ClusterWatch watch = new ClusterWatch(client, clock, freezes.watch(member, client.rosters()::askOthers));
+        // With a store, the gate notices freezes
+        BooleanSupplier isSuspended = client.rosters().areStored()
+                ? () -> false
+                : new FreezeDetector(client.properties().cluster().failureDetection())
+                        .watch(member, client.rosters()::askOthers);
+        ClusterWatch watch = new ClusterWatch(client, clock, isSuspended);
         Thread thread = new Thread(() -> watch.run(failures), "cluster-watch");
         thread.setDaemon(true);
         thread.start();
@@ -66,6 +69,7 @@ public final class ClusterWatch {
             changedAt = millis();
             wake.run();
         };
+        client.instances().gate().subscribe(alert);
         member.getCluster().addMembershipListener(new MembershipListener() {
             @Override
             public void memberAdded(MembershipEvent event) {
@@ -137,7 +141,7 @@ public final class ClusterWatch {
     public long step() {
         Instances instances = client.instances();
         List<Object> present = List.of(
-                client.rosters().own(), instances.present(), instances.mandate(), client.isWritable(), isSuspended());
+                client.rosters().own(), instances.present(), instances.permit(), client.isWritable(), isSuspended());
         long now = millis();
         long offset = clock.millis() - now;
         if (!present.equals(seen) || Math.abs(offset - clockOffset) > CLOCK_STEP_MILLIS) {

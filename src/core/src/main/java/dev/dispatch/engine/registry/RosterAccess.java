@@ -32,7 +32,8 @@ public interface RosterAccess {
     /** Throws an {@link InsufficientMemoryException} unless so many more bytes fit into the heaps. */
     default void reserve(long bytes) {}
 
-    <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands);
+    /** Executes one command for each roster, and returns the sum of the answers. */
+    int sum(Map<Integer, ? extends RosterCommand<Integer>> commands);
 
     /** Rosters that do not exist yet have no answer. */
     <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query);
@@ -66,11 +67,6 @@ public interface RosterAccess {
         Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
         resolve(selection).forEach((key, part) -> commands.put(key, command.apply(part)));
         return sum(commands);
-    }
-
-    /** Executes one command for each roster, and returns the sum of the answers. */
-    default int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-        return execute(commands).values().stream().mapToInt(Integer::intValue).sum();
     }
 
     /**

@@ -6,20 +6,17 @@ import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.registry.protocol.WorkerCommand.Repeat;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.engine.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -49,12 +46,12 @@ public record RosterClient(
         LongSupplier nanoTime,
         LongConsumer parkNanos)
         implements RosterAccess {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+    static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
-    private static final String REFUSED = "the call is refused";
-    private static final String UNKNOWN = "the change may or may not have been made";
+    static final String REFUSED = "the call is refused";
+    static final String UNKNOWN = "the change may or may not have been made";
 
     public RosterClient(Rosters rosters, Instances instances, RosterMerges merges, DispatchProperties properties) {
         this(rosters, instances, merges, properties, System::nanoTime, LockSupport::parkNanos);
@@ -79,27 +76,21 @@ public record RosterClient(
         return Objects.requireNonNull(execute(Map.of(key, command)).get(key));
     }
 
-    /** Executes one command per roster, in parallel. */
     @Override
+    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        return execute(commands).values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    /** Executes one command per roster, in parallel. An application with a store uses {@link StoredCalls} instead. */
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
         int mergesBefore = merges.started();
         long start = nanoTime.getAsLong();
-        awaitMandate(start, REFUSED);
         requireWritable();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
-        Mandate mandate = awaitMandate(start, REFUSED); // the query may have waited for a failover
-        List<Delivery<R>> deliveries = new ArrayList<>();
-        commands.forEach((key, command) -> deliveries.add(new Delivery<>(rosters, key, command)));
-        Map<Integer, R> answers;
-        long term;
-        do { // A new term means that an instance was lost, perhaps the backup. The command is repeated in that term
-            term = mandate.term();
-            answers = deliver(deliveries, start, mandate, mergesBefore);
-            mandate = awaitMandate(start, UNKNOWN);
-            requireStillWritable(mergesBefore);
-        } while (mandate.term() != term);
+        Map<Integer, R> answers = deliver(commands, start, mergesBefore);
+        requireStillWritable(mergesBefore);
         if (awaitsStore) {
             before.forEach((key, position) -> awaitSaved(start, key, position));
             requireStillWritable(mergesBefore);
@@ -107,46 +98,40 @@ public record RosterClient(
         return answers;
     }
 
-    private <R> Map<Integer, R> deliver(List<Delivery<R>> deliveries, long start, Mandate mandate, int mergesBefore) {
-        Map<Delivery<R>, CompletionStage<@Nullable R>> sent = new LinkedHashMap<>();
-        deliveries.forEach(delivery -> sent.put(delivery, delivery.send(mandate)));
+    private <R> Map<Integer, R> deliver(
+            Map<Integer, ? extends RosterCommand<R>> commands, long start, int mergesBefore) {
+        Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
+        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, command)));
         Map<Integer, R> answers = new HashMap<>();
-        sent.forEach((delivery, first) -> {
+        commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable R>> repeat = () -> {
                 requireStillWritable(mergesBefore);
-                return delivery.send(awaitMandate(start, UNKNOWN));
+                return rosters.submit(key, command);
             };
-            R answer = await(start, first, repeat, delivery::receive);
-            if (Repeat.FORGOTTEN.equals(answer)) {
-                throw reloaded();
-            }
-            answers.put(delivery.key, answer);
+            answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
         });
         return answers;
     }
 
-    /** Waits until it is decided whether this instance may act. */
-    private Mandate awaitMandate(long start, String effect) {
+    /** Waits until the gate has decided, and throws unless this instance may act. */
+    Permit awaitPermit(long start, String effect) {
         while (true) {
-            Mandate mandate = requireNotDenied(effect);
-            if (mandate.isGranted()) {
-                return mandate;
+            Permit permit = instances.permit();
+            boolean isLate = nanoTime.getAsLong() - start > TIMEOUT.toNanos()
+                    || Thread.currentThread().isInterrupted();
+            if (permit.isGranted() && (isLate || !isAboutToHoldRosters())) {
+                return permit;
             }
-            if (nanoTime.getAsLong() - start > TIMEOUT.toNanos()
-                    || Thread.currentThread().isInterrupted()) {
-                throw new WorkersUnavailableException(
-                        "The instances have not agreed yet which of them go on; " + effect, null);
+            if (permit.isDenied() || isLate) {
+                throw new WorkersUnavailableException(permit.reason() + "; " + effect, null);
             }
             parkNanos.accept(RETRY_DELAY.toNanos());
         }
     }
 
-    private Mandate requireNotDenied(String effect) {
-        Mandate mandate = instances.mandate();
-        if (mandate.isDenied()) {
-            throw new WorkersUnavailableException(mandate.reason() + "; " + effect, null);
-        }
-        return mandate;
+    /** An instance takes rosters only after its permit, and the cluster may lack it until then. */
+    private boolean isAboutToHoldRosters() {
+        return !instances.areEnough() && instances.self().state() == Instance.State.JOINING;
     }
 
     /** Waits until the store has all changes of a roster that were made since it was at a position. */
@@ -181,8 +166,9 @@ public record RosterClient(
     /** Without a store, rosters that do not exist yet have no answer. */
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-        requireNotDenied(REFUSED); // the copies here may be outdated
-        return query(nanoTime.getAsLong(), keys, query);
+        long start = nanoTime.getAsLong();
+        long since = awaitPermit(start, REFUSED).since();
+        return query(start, keys, since == 0 ? query : new WorkerCommand.IfCompared<>(since, query));
     }
 
     private <R> Map<Integer, R> query(long start, Set<Integer> keys, RosterQuery<R> query) {
@@ -200,7 +186,7 @@ public record RosterClient(
 
     /** Whether rosters may change now: there are enough instances, and this one may act and does not merge with others. */
     public boolean isWritable() {
-        return instances.areEnough() && instances.mandate().isGranted() && !merges.inProgress();
+        return instances.areEnough() && instances.permit().isGranted() && !merges.inProgress();
     }
 
     public void close() {
@@ -275,19 +261,7 @@ public record RosterClient(
                 }
                 pause(start, rosters.whyMissing);
             } catch (ExecutionException e) {
-                if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
-                    throw Rosters.leaving(e);
-                }
-                if (e.getCause() instanceof NoDataMemberInClusterException
-                        && instances.self().state() != Instance.State.ACTIVE) {
-                    throw tooFew(Terms.of("resume or start an instance"));
-                }
-                boolean membersLeave = e.getCause() instanceof IndeterminateOperationStateException
-                        || e.getCause() instanceof LocalMemberResetException
-                        || e.getCause() instanceof NoDataMemberInClusterException;
-                if (!membersLeave) {
-                    throw new IllegalStateException("A command or query of a roster failed", e.getCause());
-                }
+                requireRetriable(e);
                 parkNanos.accept(RETRY_DELAY.toNanos());
             } catch (TimeoutException e) {
                 if (left <= ATTEMPT_TIMEOUT.toNanos()) {
@@ -302,6 +276,23 @@ public record RosterClient(
                 throw new WorkersUnavailableException("Interrupted; the request may or may not have been executed", e);
             }
             answer = call.get();
+        }
+    }
+
+    /** Throws unless an operation has failed only because members come or go. */
+    void requireRetriable(Exception e) {
+        if (e.getCause() instanceof HazelcastInstanceNotActiveException) {
+            throw Rosters.leaving(e);
+        }
+        if (e.getCause() instanceof NoDataMemberInClusterException
+                && instances.self().state() != Instance.State.ACTIVE) {
+            throw tooFew(Terms.of("resume or start an instance"));
+        }
+        boolean membersLeave = e.getCause() instanceof IndeterminateOperationStateException
+                || e.getCause() instanceof LocalMemberResetException
+                || e.getCause() instanceof NoDataMemberInClusterException;
+        if (!membersLeave) {
+            throw new IllegalStateException("A command or query of a roster failed", e.getCause());
         }
     }
 }

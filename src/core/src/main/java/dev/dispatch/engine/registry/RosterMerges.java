@@ -47,14 +47,16 @@ public class RosterMerges implements LifecycleListener, AutoCloseable {
 
     /** {@code dependents} copies other data of this member, and returns an idempotent merge for each entry. */
     public RosterMerges(
-            HazelcastInstance hazelcast,
-            Rosters rosters,
-            Supplier<List<Supplier<CompletionStage<Boolean>>>> dependents,
-            TaskFailures failures) {
+            Rosters rosters, Supplier<List<Supplier<CompletionStage<Boolean>>>> dependents, TaskFailures failures) {
         this.rosters = rosters;
         this.dependents = dependents;
         this.failures = failures.of("merge");
-        hazelcast.getLifecycleService().addLifecycleListener(this);
+    }
+
+    /** Merges the rosters whenever this member rejoins a cluster. */
+    public RosterMerges listenTo(HazelcastInstance member) {
+        member.getLifecycleService().addLifecycleListener(this);
+        return this;
     }
 
     /** The number of merges that have started, complete or not. */

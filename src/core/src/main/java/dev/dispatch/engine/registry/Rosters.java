@@ -15,6 +15,7 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Roster;
@@ -116,20 +117,16 @@ public class Rosters {
         return submit(key, command).thenApplyAsync(command::answer, Runnable::run);
     }
 
-    /** Has all rosters of a term up to this one loaded again. */
-    public CompletableFuture<Void> retire(long term) {
-        return retire(keys, term);
-    }
-
-    /** Has the rosters in the partitions of this instance loaded again, whatever their term. */
-    public CompletableFuture<Void> retireLocal() {
-        return retire(local(), Long.MAX_VALUE);
-    }
-
-    private CompletableFuture<Void> retire(Set<Integer> some, long term) {
-        return CompletableFuture.allOf(some.stream()
-                .map(key -> submit(key, new WorkerCommand.Retire(term)).toCompletableFuture())
-                .toArray(CompletableFuture[]::new));
+    /** Removes the rosters in the partitions of this instance, so that they are loaded again. */
+    public CompletableFuture<Void> unloadLocal() {
+        return submit(local(), new SaveCommand.Summarize())
+                .thenCompose(summaries -> CompletableFuture.allOf(summaries.entrySet().stream()
+                        .map(roster -> submit(
+                                        roster.getKey(),
+                                        new SaveCommand.Unload(roster.getValue().load()))
+                                .toCompletableFuture())
+                        .toArray(CompletableFuture[]::new)))
+                .toCompletableFuture();
     }
 
     /** Asks for the sizes, deadlines and homes of rosters. Those that do not exist yet have no answer. */
@@ -157,11 +154,8 @@ public class Rosters {
     }
 
     /** Records that this instance has saved a roster, and answers whether this was recorded; see {@link Roster#markSaved}. */
-    public CompletionStage<@Nullable Boolean> markSaved(int key, long term, long position, boolean all) {
-        return submit(
-                key,
-                WorkerCommand.InTerm.of(
-                        term, new RosterCommand.MarkSaved(instances.self().id(), position, all)));
+    public CompletionStage<@Nullable Boolean> markSaved(int key, long position, boolean all) {
+        return submit(key, new RosterCommand.MarkSaved(instances.self().id(), position, all));
     }
 
     /** Whether rosters are loaded from a store, and saved in it. */

@@ -8,15 +8,12 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a roster that are not saved in the store yet, in order. It is replicated with the roster, so a new owner saves what
+ * The changes of a roster of heroes that are not saved in the store yet, in order. It is replicated with the roster, so a new owner saves what
  * the last one did not; saving a change twice is harmless.
  *
  * <p>A living worker is listed by name only, as its present state is saved. If the store is away for long, the list is cleared, and all
@@ -29,9 +26,6 @@ final class ChangeLog {
     private record Change(String name, @Nullable WorkerSnapshot end) {}
 
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
-
-    /** How many changes each name has; null until somebody asks, and when none are left. */
-    private @Nullable Map<String, Integer> counts;
 
     /** Positions before it belong to an earlier log of the same workers. */
     private long first;
@@ -55,14 +49,12 @@ final class ChangeLog {
         if (changes.size() >= CAPACITY + workers) {
             end += changes.size();
             changes.clear();
-            counts = null;
+
             missingUntil = end;
             overflowed = true;
         }
         changes.add(new Change(name, ended));
-        if (counts != null) {
-            counts.merge(name, 1, Integer::sum);
-        }
+
         end++;
     }
 
@@ -90,29 +82,6 @@ final class ChangeLog {
         return missingUntil == 0 && first <= position && position <= start();
     }
 
-    /** Tells whether the store may lack a change of the worker with a name. */
-    Predicate<String> unsaved() {
-        return missingUntil > 0 ? name -> true : this::lists;
-    }
-
-    /** The names whose changes are listed; all if some were dropped. */
-    Predicate<String> listed() {
-        return overflowed ? name -> true : this::lists;
-    }
-
-    private boolean lists(String name) {
-        if (counts == null && !changes.isEmpty()) {
-            counts = changes.stream().collect(Collectors.toMap(Change::name, change -> 1, Integer::sum));
-        }
-        return counts != null && counts.containsKey(name);
-    }
-
-    /** Leaves the positions invalid, as a merge does. */
-    void forget(Predicate<String> names) {
-        changes.removeIf(change -> names.test(change.name()));
-        counts = null;
-    }
-
     long end() {
         return end;
     }
@@ -124,12 +93,9 @@ final class ChangeLog {
     /** See {@link Roster#markSaved}. */
     void markSaved(long position, boolean all) {
         for (long saved = Math.min(position, end) - start(); saved > 0; saved--) {
-            String name = changes.remove().name();
-            if (counts != null) {
-                counts.computeIfPresent(name, (same, count) -> count == 1 ? null : count - 1);
-            }
+            changes.remove();
         }
-        counts = changes.isEmpty() ? null : counts; // a map keeps its size
+
         if (all && missingUntil <= position) {
             missingUntil = 0;
             overflowed = false;

@@ -33,20 +33,18 @@ final class EntryColumns extends WorkerColumns {
     private static final int SHARED_PASTS = 16;
 
     /**
-     * The term and history of workers, which most of them share. An object for each turn would make turns a third dearer: it outlives
+     * The history of workers, which most of them share. An object for each turn would make turns a third dearer: it outlives
      * collections of garbage.
      *
      * @param history its first line lacks the numbers of each worker, which are in the columns
      */
-    private record Past(long term, @Nullable History history) {
+    private record Past(@Nullable History history) {
         boolean fits(WorkerEntry entry) {
             History line = entry.history();
             if (line == null || history == null) {
-                return term == entry.term() && line == null && history == null;
+                return line == null && history == null;
             }
-            return term == entry.term()
-                    && line.isLike(history)
-                    && Math.abs(line.at() - history.at()) < Integer.MAX_VALUE;
+            return line.isLike(history) && Math.abs(line.at() - history.at()) < Integer.MAX_VALUE;
         }
 
         /** The numbers of a history that fits. */
@@ -75,7 +73,7 @@ final class EntryColumns extends WorkerColumns {
     private byte[][] states = {};
     private @Nullable Past[] pasts = {};
 
-    /** A cache, by a hash of term and host. */
+    /** A cache, by a hash of the host. */
     private final @Nullable Past[] shared = new Past[SHARED_PASTS];
 
     /** The lines of all histories together, besides the first of each. */
@@ -112,7 +110,6 @@ final class EntryColumns extends WorkerColumns {
                 numbers[row + SCHEDULE],
                 numbers[row + PLANNED_AT],
                 (int) numbers[row + TOOK_AND_EDIT],
-                past.term(),
                 past.history(numbers[row + AT_AND_COUNT], tookMillis));
     }
 
@@ -160,12 +157,12 @@ final class EntryColumns extends WorkerColumns {
     private Past pastOf(WorkerEntry entry) {
         History history = entry.history();
         if (history != null && history.earlier() != null) {
-            return new Past(entry.term(), history);
+            return new Past(history);
         }
-        int place = Math.floorMod(Objects.hash(entry.term(), history == null ? "" : history.host()), SHARED_PASTS);
+        int place = Math.floorMod(Objects.hash(history == null ? "" : history.host()), SHARED_PASTS);
         Past past = shared[place];
         if (past == null || !past.fits(entry)) {
-            past = new Past(entry.term(), history);
+            past = new Past(history);
             shared[place] = past;
         }
         return past;

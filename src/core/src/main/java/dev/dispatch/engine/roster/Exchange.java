@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param request null if the roster does not live there: a former home only delivers its last results
  * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
  * @param running the tokens of attempts without a result yet
- * @param term see {@link WorkerRoster#enter}
+ * @param epoch a stored roster hands out turns only if it {@linkplain SaveLog#isComparedIn was compared} in this epoch or later
  * @param isStopping whether the process stops gracefully, and no longer waits for its running attempts. Their loss then counts as no crash
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
@@ -25,7 +25,7 @@ public record Exchange(
         long firstToken,
         Results results,
         long[] running,
-        long term,
+        long epoch,
         boolean isStopping) {
     public Exchange {
         host = host.intern(); // each history refers to it
@@ -40,13 +40,13 @@ public record Exchange(
             long firstToken,
             Results results,
             long[] running,
-            long term) {
-        this(here, process, host, request, firstToken, results, running, term, false);
+            long epoch) {
+        this(here, process, host, request, firstToken, results, running, epoch, false);
     }
 
     /** The same from a former home. */
     public Exchange fromElsewhere() {
-        return new Exchange(here, process, host, null, firstToken, results, running, term, isStopping);
+        return new Exchange(here, process, host, null, firstToken, results, running, epoch, isStopping);
     }
 
     /**
@@ -57,9 +57,15 @@ public record Exchange(
      * @param limit how many turns it can take
      * @param takesSuspect whether one of them may be {@linkplain WorkerEntry#isSuspect suspect}
      * @param awaitsStore whether a turn begins only when the store has the state before it
+     * @param awaitsCalls whether a turn waits for the store together with the call that has set its state
      */
     public record Request(
-            Set<UUID> processes, boolean isOutnumbered, int limit, boolean takesSuspect, boolean awaitsStore) {}
+            Set<UUID> processes,
+            boolean isOutnumbered,
+            int limit,
+            boolean takesSuspect,
+            boolean awaitsStore,
+            boolean awaitsCalls) {}
 
     /**
      * The answer to an exchange.

@@ -3,7 +3,7 @@ package dev.dispatch.engine.roster;
 /**
  * A point in the history of a roster. Two copies with the same mark have had the same changes.
  *
- * @param number counts the changes
+ * @param number rises with each change
  * @param hash is chained over the changes, so it tells a copy that has missed one
  */
 public record Mark(long number, long hash) {

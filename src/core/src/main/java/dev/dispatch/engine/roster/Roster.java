@@ -12,9 +12,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +31,8 @@ public abstract class Roster {
     private final Map<Tombstone.Cause, Tombstones> tombstones = new EnumMap<>(Tombstone.Cause.class);
     final ProcessedCommands processed = new ProcessedCommands();
 
-    /** Null without a store. */
-    @Nullable
-    ChangeLog changes;
+    /** Only heroes with a store have it. An application has a {@link SaveLog}. */
+    private @Nullable ChangeLog changes;
 
     /**
      * A part of a query's result.
@@ -61,7 +58,7 @@ public abstract class Roster {
      * @param incomplete there were too many to list, or the roster was merged: all workers of the roster must be saved
      * @param overflowed there were too many to list, so the ends of workers may be missing, too
      * @param workers the changed workers, in order of their changes
-     * @param receipts the rows of the outbox whose effects these workers have
+     * @param receipts always empty; part of the released protocol
      */
     public record UnsavedChanges(
             long from,
@@ -78,9 +75,9 @@ public abstract class Roster {
             this(from, upTo, end, incomplete, overflowed, workers, List.of());
         }
 
-        /** The same positions with other contents. */
-        public UnsavedChanges with(List<WorkerSnapshot> otherWorkers, List<Receipt> otherReceipts) {
-            return new UnsavedChanges(from, upTo, end, incomplete, overflowed, otherWorkers, otherReceipts);
+        /** The same positions with other workers. */
+        public UnsavedChanges with(List<WorkerSnapshot> others) {
+            return new UnsavedChanges(from, upTo, end, incomplete, overflowed, others);
         }
 
         /** Number of unsaved changes. */
@@ -176,7 +173,7 @@ public abstract class Roster {
         return IntStream.range(0, workers.size()).mapToObj(workers::saved).toList();
     }
 
-    private @Nullable WorkerSnapshot saved(String name) {
+    final @Nullable WorkerSnapshot saved(String name) {
         int slot = workers.find(name);
         return slot == NameIndex.ABSENT ? null : workers.saved(slot);
     }
@@ -250,9 +247,7 @@ public abstract class Roster {
                 // after the last namesake, whose tombstone would otherwise apply to the new worker
                 long at = Math.max(now, 1 + lastGone(name));
                 workers.add(newcomer.apply(name, at), epoch());
-                if (changes != null) {
-                    changes.add(name, null, workers.size());
-                }
+                listChange(name, null);
                 enlisted++;
             }
         }
@@ -291,11 +286,16 @@ public abstract class Roster {
     /** Removes a worker, whose slot the last one gets, and keeps its tombstone. */
     public final void end(int slot, Tombstone.Cause cause, long at) {
         WorkerSnapshot ended = workers.saved(slot).ended(cause, at);
-        if (changes != null) {
-            changes.add(ended.name(), ended, workers.size());
-        }
+        listChange(ended.name(), ended);
         bury(ended);
         workers.remove(slot);
+    }
+
+    /** Notes for the store that a worker has enlisted or ended; {@code ended} is null if it lives. */
+    void listChange(String name, @Nullable WorkerSnapshot ended) {
+        if (changes != null) {
+            changes.add(name, ended, workers.size());
+        }
     }
 
     /** Drops tombstones and answers whose time is over. */
@@ -340,52 +340,23 @@ public abstract class Roster {
      * ended on one side is gone; else its later state wins. The epoch decides where the
      * roster lives, but nothing about workers.
      *
-     * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order. Rosters of different terms have
-     * rules of their own; see {@link WorkerRoster#mergedWith}.
+     * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order.
      */
     @SuppressWarnings("unchecked") // as empty() says
     public static <R extends Roster> R merge(R a, R b) {
         return (R) a.mergedWith(b);
     }
 
-    /** May return this roster, but never the other one, which stays unchanged. */
+    /** Returns a new roster. */
     protected Roster mergedWith(Roster other) {
         Roster merged = empty();
         merged.addBoth(this, other);
         return merged;
     }
 
-    /** The earliest term that this roster knows; 0 without terms. A worker of an earlier term has not changed since the load. */
-    public long earliestTerm() {
-        return 0;
-    }
-
-    /** Whether the store may have later changes. Commands and queries then treat the roster as not loaded. */
-    public boolean isStale() {
-        return false;
-    }
-
-    /** Called for the copy of another side, if this side has not loaded the roster yet. */
-    public void adopt() {}
-
-    /** Merges a stale roster with one from the store, which may become the result. */
-    public Roster refreshed(Roster loaded) {
-        return this;
-    }
-
-    /** Removes all traces of some names before a merge with another roster. Each of the names must live in one of the two. */
-    protected void forget(Predicate<String> names, Roster other) {
-        if (changes != null) {
-            changes.forget(names);
-        }
-        Stream.concat(names().stream(), other.names().stream())
-                .filter(name -> tombstone(name) != null && names.test(name))
-                .forEach(name -> tombstones.values().forEach(each -> each.remove(name)));
-        for (int slot = workers.size() - 1; slot >= 0; slot--) {
-            if (names.test(workers.name[slot])) {
-                workers.remove(slot);
-            }
-        }
+    /** False while the store has yet to confirm the load. Commands and queries then have no answer. */
+    public boolean isLoaded() {
+        return true;
     }
 
     private void addBoth(Roster a, Roster b) {

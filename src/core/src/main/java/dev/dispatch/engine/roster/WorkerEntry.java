@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * roster commits its result. Partition threads never decode the state. Times are in epoch milliseconds.
  *
  * @param state as the application encodes it
- * @param version raised by each change; the higher one wins in the store, and in a merge of equal terms
+ * @param version raised by each change; the higher one wins a merge
  * @param lastDueAt the deadline of the last turn that was committed; {@link #NO_TURN} before the first
  * @param tookMillis the duration of the last attempt that has ended
  * @param losses how many processes in a row were lost during an attempt
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param attempt the one that runs; null if none does
  * @param schedule see {@link Deadline}, as for {@code plannedAt}
  * @param edit the checksum of all states that callers have set instead of another one; 0 before the first. Part of the id of a turn
- * @param term of the last change or attempt, or of the save that it was loaded from; see {@link WorkerRoster#enter}
  * @param history null before the end of the first attempt
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
@@ -42,7 +41,7 @@ public record WorkerEntry(
         long schedule,
         long plannedAt,
         int edit,
-        long term,
+
         @Nullable History history) {
     public static final long NO_TURN = Long.MIN_VALUE;
 
@@ -52,8 +51,7 @@ public record WorkerEntry(
     /** Lost processes can start again meanwhile. */
     private static final long HOLD_AFTER_LOSSES_MILLIS = 10_000;
 
-    static final Comparator<WorkerEntry> ORDER = Comparator.comparingLong(WorkerEntry::term)
-            .thenComparingLong(WorkerEntry::version)
+    static final Comparator<WorkerEntry> ORDER = Comparator.comparingLong(WorkerEntry::version)
             .thenComparingLong(entry -> entry.attempt == null ? 0 : entry.attempt.token())
             .thenComparing(WorkerEntry::state, Arrays::compare)
             .thenComparing(WorkerEntry::paused)
@@ -153,7 +151,6 @@ public record WorkerEntry(
                 first.schedule(),
                 first.plannedAt(),
                 0,
-                0,
                 null);
     }
 
@@ -182,6 +179,12 @@ public record WorkerEntry(
     /** Tells whether the worker has changed. The version alone does not: both sides of a split can reach the same one. */
     public long revision() {
         return version ^ ((long) Arrays.hashCode(state) << Integer.SIZE);
+    }
+
+    /** Differs between two entries of a worker that the store would tell apart. Equal in all processes. */
+    long fingerprint() {
+        return Mark.mix(
+                Mark.mix(Mark.mix(version, checksum(state)), lastDueAt), 2L * failedAttempts() + (paused ? 1 : 0));
     }
 
     /** How many attempts of the present turn have failed. */
@@ -257,7 +260,6 @@ public record WorkerEntry(
                 next.schedule(),
                 next.plannedAt(),
                 edit,
-                term,
                 history);
     }
 
@@ -289,7 +291,6 @@ public record WorkerEntry(
                 next.schedule(),
                 next.plannedAt(),
                 nextEdit,
-                term,
                 history);
     }
 
@@ -316,7 +317,6 @@ public record WorkerEntry(
                 next.schedule(),
                 next.plannedAt(),
                 edit,
-                term,
                 history);
     }
 
@@ -334,8 +334,7 @@ public record WorkerEntry(
                 : with(nextVersion, tookMillis, holds, runs, isPaused, losses, failure, attempt);
     }
 
-    /** The entry after a change in a term. */
-    WorkerEntry changedIn(long present, @Nullable History attempts) {
+    WorkerEntry withHistory(@Nullable History attempts) {
         return new WorkerEntry(
                 state,
                 version,
@@ -350,7 +349,6 @@ public record WorkerEntry(
                 schedule,
                 plannedAt,
                 edit,
-                Math.max(term, present),
                 attempts);
     }
 
@@ -378,7 +376,6 @@ public record WorkerEntry(
                 schedule,
                 plannedAt,
                 edit,
-                term,
                 history);
     }
 

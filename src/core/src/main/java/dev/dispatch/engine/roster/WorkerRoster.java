@@ -27,7 +27,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +39,13 @@ public final class WorkerRoster extends Roster {
     /** How soon a worker is looked at again that waits for a namesake, another suspect or the store. */
     private static final long RECHECK_MILLIS = 50;
 
-    /** An exchange looks past so many workers that wait for the store. The store saves the oldest changes first. */
+    /** An exchange looks past so many workers that wait for the store. */
     private static final int MAX_UNSAVED_SKIPPED = 1_000;
 
     private static final long HOLD_MILLIS = 1_000;
+
+    /** The save of a call announces its turn. Without a save, the home looks at that turn after this time. */
+    private static final long SAVE_MILLIS = 500;
 
     /** The longest wait of a turn for rows of the outbox, such as while the database is away. */
     private static final long OUTBOX_MILLIS = 60_000;
@@ -79,11 +82,16 @@ public final class WorkerRoster extends Roster {
     /** The processes that have announced a graceful stop; see {@link Exchange#isStopping}. */
     private final Set<UUID> stopping = new TreeSet<>();
 
-    /** The rows of the outbox that are applied and may not be deleted yet, each with the position after its effect. */
-    private final Map<Receipt, Long> receipts = new LinkedHashMap<>();
+    /** Null without a store. */
+    private @Nullable SaveLog saves;
 
-    /** The rows that the outbox had at the load. Only {@link #refreshed} needs them, so the first home drops them. */
-    private final List<Receipt> awaited = new ArrayList<>();
+    /** True only while a command runs whose caller waits for the store. */
+    private boolean isAwaited;
+
+    /** The workers whose due turns waited for a call in the last exchange, and the time of that exchange. */
+    private Set<String> passedOver = Set.of();
+
+    private long passedOverAt;
 
     /** As the latest {@link Request} said. */
     private boolean isOutnumbered;
@@ -94,17 +102,18 @@ public final class WorkerRoster extends Roster {
      */
     private boolean isMerged;
 
-    private Lineage lineage = Lineage.NONE;
-
     /** The link to the process in which this object lives. No copy has it, and no change depends on it. */
     private static final class Home {
         @Nullable
         Watcher watcher;
 
         long announced;
-        boolean awaitsSave;
 
-        void announce(long dueAt) {
+        /** While an awaited command runs, no earlier time is announced, because an exchange could not hand out the turn yet. */
+        long notBefore = Long.MIN_VALUE;
+
+        void announce(long deadline) {
+            long dueAt = Math.max(deadline, notBefore);
             if (dueAt < announced && watcher != null) {
                 announced = dueAt;
                 watcher.dueAt(dueAt);
@@ -154,14 +163,12 @@ public final class WorkerRoster extends Roster {
             UUID[] processes,
             long[] exchanges,
             List<UUID> stopping,
-            Receipt[] receipts,
-            long[] positions,
-            List<Receipt> awaited,
+            SaveLog.@Nullable Snapshot saves,
+            Set<String> passedOver,
+            long passedOverAt,
             boolean isOutnumbered,
             boolean isMerged,
-            long[] terms,
-            long answersSince,
-            boolean isStale,
+
             List<WorkerSnapshot> ends,
             int[] activity) {}
 
@@ -179,10 +186,14 @@ public final class WorkerRoster extends Roster {
         this.workers = workers;
     }
 
-    /** See {@link #listChangesFrom}. */
-    public static WorkerRoster stored(long position) {
+    /**
+     * An empty roster, to be filled with what the store has at a mark. It {@linkplain #isLoaded is loaded} after its first save.
+     *
+     * @param load a random number
+     */
+    public static WorkerRoster stored(Mark mark, long load) {
         WorkerRoster roster = new WorkerRoster();
-        roster.listChangesFrom(position);
+        roster.saves = new SaveLog(mark, load);
         return roster;
     }
 
@@ -193,8 +204,9 @@ public final class WorkerRoster extends Roster {
         restored.isOutnumbered = extras.isOutnumbered();
         restored.isMerged = extras.isMerged();
         restored.stopping.addAll(extras.stopping());
-        restored.awaited.addAll(extras.awaited());
-        restored.lineage = new Lineage(extras.terms(), extras.answersSince(), extras.isStale());
+        restored.saves = extras.saves() == null ? null : new SaveLog(extras.saves());
+        restored.passedOver = extras.passedOver();
+        restored.passedOverAt = extras.passedOverAt();
         extras.ends().forEach(restored.ends::add);
         restored.activity = new Activity(extras.activity());
         restored.workers.loadEntries(extras.entries());
@@ -208,9 +220,7 @@ public final class WorkerRoster extends Roster {
         for (int i = 0; i < extras.processes().length; i++) {
             restored.exchanges.put(extras.processes()[i], extras.exchanges()[i]);
         }
-        for (int i = 0; i < extras.receipts().length; i++) {
-            restored.receipts.put(extras.receipts()[i], extras.positions()[i]);
-        }
+
         return restored;
     }
 
@@ -225,14 +235,11 @@ public final class WorkerRoster extends Roster {
                 exchanges.keySet().toArray(UUID[]::new),
                 exchanges.values().stream().mapToLong(Long::longValue).toArray(),
                 List.copyOf(stopping),
-                receipts.keySet().toArray(Receipt[]::new),
-                receipts.values().stream().mapToLong(Long::longValue).toArray(),
-                List.copyOf(awaited),
+                saves == null ? null : saves.snapshot(),
+                passedOver,
+                passedOverAt,
                 isOutnumbered,
                 isMerged,
-                lineage.terms(),
-                lineage.answersSince(),
-                lineage.isStale(),
                 ends.items(),
                 activity.rows());
     }
@@ -242,103 +249,33 @@ public final class WorkerRoster extends Roster {
         return new WorkerRoster();
     }
 
-    /** Notes the term in which the next changes are made; an earlier one changes nothing. */
-    public void enter(long term) {
-        lineage = lineage.entered(term);
-    }
-
-    /**
-     * Whether this roster can deduplicate a command that was first sent in this term. A load loses answers, and a merge can lose changes.
-     */
-    public boolean remembers(long term) {
-        // A merge of equal terms counts from the next term on. Until then, all retries would fail
-        return term >= Math.min(lineage.answersSince(), lineage.term());
-    }
-
     @Override
-    public long earliestTerm() {
-        return lineage.earliestTerm();
+    public boolean isLoaded() {
+        return isComparedIn(0);
     }
 
-    @Override
-    public boolean isStale() {
-        return lineage.isStale();
+    /** See {@link SaveLog#isComparedIn}; true without a store. */
+    public boolean isComparedIn(long epoch) {
+        return saves == null || saves.isComparedIn(epoch);
     }
 
-    /** Has a roster of a term up to this one count as {@linkplain #isStale stale}. */
-    public void retire(long term) {
-        if (lineage.term() != 0 && lineage.term() <= term) {
-            lineage = lineage.plus(lineage, true);
-            home.release();
-        }
+    /** Tells the home that this object is no longer used. */
+    public void discard() {
+        home.release();
     }
 
-    /** The store may be ahead. Unless this copy is known to be stale, it keeps the workers that the store lacks, such as rejected ones. */
-    @Override
-    public void adopt() {
-        if (changes != null && lineage.term() != 0 && !isStale()) {
-            for (int slot = 0; slot < workers.size(); slot++) {
-                changes.add(workers.name[slot], null, workers.size());
-            }
-        }
-        retire(lineage.term());
-    }
-
-    /**
-     * Of two terms, the later one has the last word. If its roster has gone on from the other one, that has nothing to add. Else it was
-     * loaded from the store, and gets the workers that it has not changed since.
-     */
+    /** Only rosters without a store are merged. */
     @Override
     protected Roster mergedWith(Roster roster) {
         WorkerRoster other = (WorkerRoster) roster;
-        home.release();
-        if (lineage.continues(other.lineage)) {
-            return this;
-        }
-        if (other.lineage.continues(lineage)) {
-            WorkerRoster copy = of(other.snapshot(), other.extras());
-            copy.isMerged = true;
-            return copy;
-        }
-        long ahead = lineage.term() - other.lineage.term();
-        return ahead == 0
-                ? plus(other, isStale() || other.isStale())
-                : ahead > 0 ? plus(other.newsFor(this), isStale()) : other.plus(newsFor(other), other.isStale());
-    }
-
-    @Override
-    public Roster refreshed(Roster loaded) {
-        WorkerRoster stored = (WorkerRoster) loaded;
-        WorkerRoster merged = stored.plus(newsFor(stored), false);
-        // The stale copy may have the later state. The next save deletes the rows that it has applied
-        stored.awaited.stream().filter(row -> !merged.receipts.containsKey(row)).forEach(merged::awaitOutbox);
-        return merged;
-    }
-
-    private WorkerRoster plus(WorkerRoster other, boolean isStale) {
+        discard();
         WorkerRoster merged = (WorkerRoster) super.mergedWith(other);
-        merged.lineage = lineage.plus(other.lineage, isStale);
 
         Stream.concat(ends.items().stream(), other.ends.items().stream())
                 .distinct()
                 .sorted(Comparator.comparingLong(WorkerSnapshot::endedAt).thenComparing(WorkerSnapshot::name))
                 .forEach(merged.ends::add);
         return merged;
-    }
-
-    /** A copy without the workers that a later roster has changed since, or has ended so long ago that no tombstone is left. */
-    private WorkerRoster newsFor(WorkerRoster later) {
-        Predicate<String> isUnsaved = changes == null ? name -> true : changes.listed();
-        Predicate<String> isOutdated = name -> {
-            int slot = later.workers.find(name);
-            return slot == NameIndex.ABSENT
-                    ? workers.find(name) != NameIndex.ABSENT && !isUnsaved.test(name)
-                    : later.workers.entry(slot).term() > lineage.term();
-        };
-        WorkerRoster news = of(snapshot(), extras());
-        news.forget(isOutdated, later);
-        news.receipts.keySet().removeIf(row -> isOutdated.test(row.name()));
-        return news;
     }
 
     @Override
@@ -378,7 +315,7 @@ public final class WorkerRoster extends Roster {
         stopping.addAll(other.stopping);
         isMerged = true;
         other.exchanges.forEach((process, token) -> exchanges.merge(process, token, Math::max));
-        other.receipts.forEach((receipt, position) -> receipts.merge(receipt, position, Math::max));
+
         other.orphans.forEach((name, attempt) ->
                 orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
     }
@@ -402,16 +339,13 @@ public final class WorkerRoster extends Roster {
     public int enlist(UUID command, Results newcomers, long now) {
         Map<String, Result> byName = new LinkedHashMap<>();
         newcomers.forEach(each -> byName.putIfAbsent(each.name(), each));
-        if (Objects.requireNonNullElse(processed.answerTo(command, now), 0) > 0) {
-            byName.keySet().forEach(name -> confirm(workers.find(name)));
-        }
+        deferAnnouncements(now);
         return enlist(command, byName.keySet(), now, (name, at) -> {
             Result given = Objects.requireNonNull(byName.get(name));
             if (given.trace() != null) {
                 traces.put(name, given.trace());
             }
-            WorkerEntry first = new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now)
-                    .changedIn(lineage.term(), null);
+            WorkerEntry first = new WorkerEntry(Objects.requireNonNull(given.state()), given.next(), now);
             return new WorkerSnapshot(name, first, at, 0, given.next().at(), 0, null);
         });
     }
@@ -419,19 +353,18 @@ public final class WorkerRoster extends Roster {
     /**
      * Applies a row of the outbox once, and returns whether it is applied, now or before.
      *
-     * @param from {@link UnsavedChanges#from} before the row was read. After a later save, the row may be deleted, and its receipt forgotten
+     * @param from the {@linkplain SaveLog#stored stored mark} before the row was read. After a later save, the row may be deleted, and its receipt forgotten
      * @param change returns false if the row must wait
      * @param isFollowed whether another row of this name comes next, for which the next turn waits
      */
-    public boolean apply(Receipt row, long from, BooleanSupplier change, boolean isFollowed, long now) {
-        if (changes == null || changes.start() != from) {
+    public boolean apply(Receipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
+        if (!saves().stored().equals(from)) {
             return false;
         }
-        boolean wasApplied = receipts.containsKey(row);
+        boolean wasApplied = saves().has(row);
         boolean isDone = wasApplied || change.getAsBoolean();
         if (isDone && !wasApplied) {
-            changes.add(row.name(), null, workers.size()); // also if nothing has changed: the store may lack the reason
-            receipts.put(row, changes.end());
+            saves().add(row);
         }
 
         holdForOutbox(row.name(), isDone && !isFollowed ? 0 : now + OUTBOX_MILLIS);
@@ -440,13 +373,13 @@ public final class WorkerRoster extends Roster {
 
     /** Holds the turn of a loaded worker until its rows of the outbox are applied, which may end it. */
     public void awaitOutbox(Receipt row) {
-        awaited.add(row);
+
         holdForOutbox(row.name(), UNTIL_FIRST_HOME);
     }
 
     /** The wait for the outbox begins when turns could: the cluster may have had too few instances since the load. */
     private void limitHolds(long now) {
-        awaited.clear();
+
         for (int slot = 0; slot < workers.size(); slot++) {
             if (workers.entry(slot).holds().outbox() == UNTIL_FIRST_HOME) {
                 holdForOutbox(workers.name[slot], now + OUTBOX_MILLIS);
@@ -462,33 +395,68 @@ public final class WorkerRoster extends Roster {
         }
     }
 
-    /** With receipts, lists all changes: a worker is saved in its present state, which has the effects of all its rows. */
-    @Override
-    public UnsavedChanges unsaved(int limit) {
-        if (limit == 0 || receipts.isEmpty()) {
-            return super.unsaved(limit);
+    /** Only a roster with a store has this log. */
+    public SaveLog saves() {
+        return Objects.requireNonNull(saves);
+    }
+
+    public SaveLog.Summary summary() {
+        return saves().summary(size());
+    }
+
+    /** Begins a save; null if the store needs nothing. */
+    public @Nullable Checkpoint checkpoint() {
+        return saves().checkpoint(this);
+    }
+
+    /**
+     * Shows this roster the mark that the store had at some time in an epoch. Idempotent, and harmless if it arrives late.
+     *
+     * @param known the {@linkplain SaveLog#stored stored mark} of this roster before the store was read
+     */
+    public SaveLog.Comparison compare(Mark known, Mark found, long epoch) {
+        SaveLog.Comparison comparison = saves().compare(known, found, epoch);
+        home.announce(workers.deadlines.earliest());
+        return comparison;
+    }
+
+    /** Runs a command whose caller waits for the store. A turn that would see a state of this command waits too. */
+    public int runAwaited(IntSupplier command) {
+        isAwaited = true;
+        try {
+            // Also without a change: the save proves that the answer does not come from a stale copy
+            saves().requireSave();
+            return command.getAsInt();
+        } finally {
+            isAwaited = false;
+            home.notBefore = Long.MIN_VALUE;
         }
-        UnsavedChanges all = super.unsaved(Integer.MAX_VALUE);
-        return all.with(all.workers(), List.copyOf(receipts.keySet()));
+    }
+
+    private void deferAnnouncements(long now) {
+        if (isAwaited) {
+            home.notBefore = now + SAVE_MILLIS;
+        }
     }
 
     @Override
-    public boolean markSaved(UUID member, long position, boolean all) {
-        boolean advances = changes != null && position > changes.start();
-        boolean isRecorded = super.markSaved(member, position, all);
-        if (isRecorded && advances) {
-            receipts.values().removeIf(applied -> applied <= position);
-            home.announce(home.awaitsSave ? workers.deadlines.earliest() : NEVER);
+    void listChange(String name, @Nullable WorkerSnapshot ended) {
+        if (saves != null) {
+            saves.trim(size());
+            saves.advance(ended == null ? fingerprint(workers.find(name)) : ended.endedAt());
+            saves.list(name, ended, isAwaited && ended == null);
         }
-        return isRecorded;
     }
 
-    /** Lists the turns that were left out because of {@link #MERGED_TURNS_MILLIS}, and returns the position after them. */
-    public long listRest() {
-        ChangeLog log = Objects.requireNonNull(changes);
-        workers.unlisted.stream().forEach(slot -> log.add(workers.name[slot], null, workers.size()));
+    private long fingerprint(int slot) {
+        return Mark.mix(
+                Mark.mix(workers.entry(slot).fingerprint(), workers.nextTurnAt[slot]), workers.name[slot].hashCode());
+    }
+
+    /** Lists the turns that were left out because of {@link #MERGED_TURNS_MILLIS}. */
+    public void listRest() {
+        workers.unlisted.stream().forEach(slot -> saves().list(workers.name[slot], null, false));
         workers.unlisted.clear();
-        return log.end();
     }
 
     /** Estimates the heap for one copy of a worker. */
@@ -525,11 +493,12 @@ public final class WorkerRoster extends Roster {
 
     /** What came of a change of a worker. Unless it is made, the next attempt waits for a second, so that a retry can come first. */
     public enum Update {
-        MADE,
+        /** The worker is gone, has changed since it was read, or is about to take a turn. */
+        OUTDATED,
         /** An attempt of its turn runs. */
         BUSY,
-        /** The worker is gone, or has changed since it was read. */
-        OUTDATED
+        /** Comes last, because a merge keeps the highest answer to a command. */
+        MADE
     }
 
     /**
@@ -549,12 +518,8 @@ public final class WorkerRoster extends Roster {
             long now) {
         int slot = workers.find(name);
         Integer updated = processed.answerTo(command, now);
-        if (updated != null && updated > 0) {
-            confirm(slot);
-            return Update.MADE;
-        }
         if (updated != null) {
-            return Update.BUSY;
+            return Update.values()[updated];
         }
         if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
             return Update.OUTDATED;
@@ -569,14 +534,25 @@ public final class WorkerRoster extends Roster {
             }
             // An attempt that is given up keeps the revision. A duplicate would then succeed, while its caller retries
             // with a new command
-            processed.record(command, 0, now);
-            return Update.BUSY;
+            return answer(command, Update.BUSY, now);
         }
+        if (passedOver.contains(name) && Math.abs(now - passedOverAt) < HOLD_MILLIS) {
+            // The turn comes first, or it would wait for one save after the other
+            return answer(command, Update.OUTDATED, now);
+        }
+        deferAnnouncements(now);
         keepWait(slot, now);
         long dueAt = entry.runs().addsTurn() ? Math.min(now, next.at()) : next.at();
         change(slot, entry.updated(state, isEqual, next, now, nextVersion(entry, now)), dueAt, true);
-        processed.record(command, 1, now);
-        return Update.MADE;
+        if (isAwaited) {
+            saves().list(name, null, true);
+        }
+        return answer(command, Update.MADE, now);
+    }
+
+    private Update answer(UUID command, Update answer, long now) {
+        processed.record(command, answer.ordinal(), now);
+        return answer;
     }
 
     /**
@@ -610,9 +586,7 @@ public final class WorkerRoster extends Roster {
     public int steer(UUID command, WorkerSelection selection, Steering steering, long now) {
         Integer answer = processed.answerTo(command, now);
         if (answer != null) {
-            if (answer > 0) {
-                selection.slots(workers).forEach(this::confirm);
-            }
+
             return answer;
         }
         int steered = 0;
@@ -647,17 +621,6 @@ public final class WorkerRoster extends Roster {
         }
     }
 
-    /**
-     * Raises the term of a worker to the present one, as a turn or a repeated command relies on its state. Otherwise an unacknowledged
-     * change of another side could win a merge.
-     */
-    private void confirm(int slot) {
-        WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);
-        if (entry != null && entry.term() < lineage.term()) {
-            workers.set(slot, entry.changedIn(lineage.term(), entry.history()));
-        }
-    }
-
     /** Called before a change that ends the wait of a turn, which would else vanish from the activity. */
     private void keepWait(int slot, long now) {
         // The versions of an outnumbered side stay old, and so does the wait
@@ -681,13 +644,13 @@ public final class WorkerRoster extends Roster {
     /** {@code ended} is the attempt that has caused the change, if any has. */
     private void change(int slot, WorkerEntry entry, @Nullable History ended, long nextTurnAt, boolean isToBeSaved) {
         workers.nextTurnAt[slot] = nextTurnAt;
-        History history = ended == null ? entry.history() : ended.after(entry.history(), workers.room());
-        workers.set(
-                slot,
-                entry.version() == workers.entry(slot).version() ? entry : entry.changedIn(lineage.term(), history));
+        workers.set(slot, ended == null ? entry : entry.withHistory(ended.after(entry.history(), workers.room())));
         workers.unlisted.set(slot, !isToBeSaved);
-        if (isToBeSaved && changes != null) {
-            changes.add(workers.name[slot], null, workers.size());
+        if (saves != null) {
+            saves.advance(fingerprint(slot));
+            if (isToBeSaved) {
+                saves.list(workers.name[slot], null, false);
+            }
         }
     }
 
@@ -701,7 +664,7 @@ public final class WorkerRoster extends Roster {
         if (exchanges.getOrDefault(exchange.process(), Long.MIN_VALUE) >= exchange.firstToken()) {
             return new Answer(new long[0]);
         }
-        enter(exchange.term());
+
         if (exchange.isStopping()) {
             stopping.add(exchange.process());
         }
@@ -734,10 +697,12 @@ public final class WorkerRoster extends Roster {
             return new Answer(revoked);
         }
         stopping.retainAll(request.processes());
-        Answer answer = handOut(exchange, request, revoked, now);
+        Answer answer = isComparedIn(exchange.epoch())
+                ? handOut(exchange, request, revoked, now)
+                : new Answer(List.of(), revoked, now + RECHECK_MILLIS, NEVER, false, false, true);
         home.watcher = watcher;
         home.announced = answer.nextTurnAt();
-        home.awaitsSave = answer.awaitsSave();
+
         if (watcher != null && !wasWatched) {
             Arrays.stream(workers.running()).forEach(this::withdrawIfPaused);
         }
@@ -747,9 +712,7 @@ public final class WorkerRoster extends Roster {
     /** Begins the attempts of the workers that have been due for longest. */
     private Answer handOut(Exchange exchange, Request request, long[] revoked, long now) {
         DeadlineIndex deadlines = workers.deadlines;
-        Predicate<String> isUnsaved = request.awaitsStore() && changes != null && deadlines.earliest() <= now
-                ? changes.unsaved()
-                : name -> false;
+        Set<String> awaitingCalls = new HashSet<>();
         List<WorkerSnapshot> due = new ArrayList<>();
         long next = NEVER;
         long waitingSince = NEVER;
@@ -759,7 +722,11 @@ public final class WorkerRoster extends Roster {
             int slot = deadlines.first();
             String name = workers.name[slot];
             WorkerEntry entry = workers.entry(slot);
-            boolean awaitsSave = isUnsaved.test(name);
+            boolean awaitsCall = request.awaitsCalls() && saves != null && saves.isAwaited(name);
+            if (awaitsCall) {
+                awaitingCalls.add(name);
+            }
+            boolean awaitsSave = awaitsCall || (request.awaitsStore() && saves != null && saves.isUnsaved(name));
             boolean isBlocked = awaitsSave
                     || (!orphans.isEmpty() && orphans.containsKey(name))
                     || (entry.isSuspect() && (++suspects > 1 || !request.takesSuspect()));
@@ -775,7 +742,7 @@ public final class WorkerRoster extends Roster {
                                 workers.nextTurnAt[slot],
                                 now,
                                 traces.isEmpty() ? null : traces.get(name))));
-                confirm(slot);
+
                 due.add(workers.saved(slot));
                 continue;
             }
@@ -789,6 +756,8 @@ public final class WorkerRoster extends Roster {
         }
         next = unsaved < MAX_UNSAVED_SKIPPED ? Math.min(next, deadlines.earliest()) : next;
         deadlines.restoreSkipped();
+        passedOver = awaitingCalls;
+        passedOverAt = now;
         return new Answer(due, revoked, next, waitingSince, suspects > 0, unsaved > 0, true);
     }
 

@@ -79,7 +79,7 @@ public record WorkerSelection(
                 .toList();
     }
 
-    private Predicate<String> selectsName() {
+    public Predicate<String> selectsName() {
         return search == null ? names::contains : new WorkerQuery(search, WorkerOrder.NAME, false, null)::matches;
     }
 }

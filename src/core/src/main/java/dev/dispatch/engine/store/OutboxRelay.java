@@ -1,14 +1,13 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.ApplyOutbox;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Results;
-import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerLookup;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
@@ -16,7 +15,6 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +25,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies the rows of the outbox to the rosters of this instance, for each name in the order of their ids. Ids are not in the order of
- * commits, so it keeps returning to the beginning; a save deletes the rows. A {@link StoreLoop} calls it. Not thread-safe.
+ * commits, so it keeps returning to the beginning; a save deletes the rows. A {@link CommitLoop} calls it. Not thread-safe.
  */
 public final class OutboxRelay {
 
@@ -60,16 +57,18 @@ public final class OutboxRelay {
         /** Whether this instance may change rosters now. */
         boolean isWritable();
 
-        /** See {@link Mandate#term}. */
-        long term();
-
         /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
         WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, Result row);
     }
 
     private record Name(RosterId roster, String worker) {}
 
-    private final Database database;
+    /** Reads the first rows of some rosters after an id; {@code ofMany} says that the last page was full. */
+    interface Pages {
+        List<Outbox.Committed> read(Set<RosterId> rosters, long after, boolean ofMany);
+    }
+
+    private final Pages pages;
     private final Map<String, Kind> kinds;
     private final InstantSource clock;
 
@@ -82,7 +81,16 @@ public final class OutboxRelay {
 
     /** {@code kinds} may grow later. */
     public OutboxRelay(Database database, Map<String, Kind> kinds, InstantSource clock) {
-        this.database = database;
+        this(
+                (rosters, after, ofMany) -> ofMany
+                        ? Outbox.firstOfMany(database, rosters, after, PAGE)
+                        : Outbox.first(database, rosters, after, PAGE),
+                kinds,
+                clock);
+    }
+
+    OutboxRelay(Pages pages, Map<String, Kind> kinds, InstantSource clock) {
+        this.pages = pages;
         this.kinds = kinds;
         this.clock = clock;
     }
@@ -95,18 +103,14 @@ public final class OutboxRelay {
     /**
      * Applies a page of rows, and returns the longest pause until the next step of the loop, in milliseconds.
      *
-     * @param loaded what the rosters of this instance have reported since the last save
+     * @param loaded the stored marks of the rosters of this instance
      */
-    long apply(Map<RosterId, UnsavedChanges> loaded) {
+    long apply(Map<RosterId, Mark> loaded, RosterRequests requests) {
         polledAt = clock.millis();
         hasRest = true;
         Set<RosterId> writable = new HashSet<>(loaded.keySet());
-        Map<String, Long> terms = new HashMap<>();
-        kinds.forEach((name, kind) -> terms.put(name, kind.term()));
-        // After a merge, the rest of a page would reach the copy of another side, which lacks the rows before
-        Predicate<RosterId> mayChange = id -> kind(id).isWritable() && kind(id).term() == termOf(id, terms);
-        writable.removeIf(id -> !terms.containsKey(id.kind()) || !mayChange.test(id));
-        List<Outbox.Committed> page = writable.isEmpty() ? List.of() : read(writable);
+        writable.removeIf(id -> !kinds.containsKey(id.kind()) || !kind(id).isWritable());
+        List<Outbox.Committed> page = writable.isEmpty() ? List.of() : pages.read(writable, cursor.after(), isPageFull);
         isPageFull = page.size() == PAGE;
         Map<Name, Queue<Outbox.Committed>> rows = new LinkedHashMap<>();
         page.forEach(
@@ -114,8 +118,10 @@ public final class OutboxRelay {
                         .add(row));
         int applied = 0;
         while (!rows.isEmpty()) {
-            rows.keySet().removeIf(name -> !writable.contains(name.roster()) || !mayChange.test(name.roster()));
-            applied += applyFirst(rows, loaded, terms);
+            rows.keySet()
+                    .removeIf(name -> !writable.contains(name.roster())
+                            || !kind(name.roster()).isWritable());
+            applied += applyFirst(rows, loaded, requests);
         }
         if (isPageFull) {
             cursor.advance(page.get(PAGE - 1).receipt().id(), applied, PAGE - applied);
@@ -126,16 +132,10 @@ public final class OutboxRelay {
         return applied > 0 ? SAVE_MILLIS : hasRest ? RETRY_MILLIS : POLL_MILLIS;
     }
 
-    private List<Outbox.Committed> read(Set<RosterId> rosters) {
-        return isPageFull
-                ? Outbox.firstOfMany(database, rosters, cursor.after(), PAGE)
-                : Outbox.first(database, rosters, cursor.after(), PAGE);
-    }
-
     /** Applies and removes the first row of each name, and returns how many are applied. If a row must wait, it removes all rows of its name. */
     private int applyFirst(
-            Map<Name, Queue<Outbox.Committed>> rows, Map<RosterId, UnsavedChanges> loaded, Map<String, Long> terms) {
-        Map<Name, WorkerLookup> present = findReplaced(rows);
+            Map<Name, Queue<Outbox.Committed>> rows, Map<RosterId, Mark> loaded, RosterRequests requests) {
+        Map<Name, WorkerLookup> present = findReplaced(rows, requests);
         long now = clock.millis();
         Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
         rows.forEach((name, queue) -> {
@@ -143,20 +143,12 @@ public final class OutboxRelay {
                     present.getOrDefault(name, WorkerLookup.UNKNOWN).worker();
             changes.computeIfAbsent(name.roster(), id -> new ArrayList<>()).add(change(queue.remove(), worker, now));
         });
-        Map<RosterId, long @Nullable []> answers = StoredRosters.askAll(
-                changes,
-                (id, some) -> kind(id).rosters()
-                        .submit(
-                                id.key(),
-                                WorkerCommand.InTerm.of(
-                                        termOf(id, terms),
-                                        new ApplyOutbox(
-                                                Objects.requireNonNull(loaded.get(id))
-                                                        .from(),
-                                                some,
-                                                now))));
+        Map<RosterId, long[]> answers = requests.submit(
+                changes.keySet(),
+                id -> new ApplyOutbox(
+                        Objects.requireNonNull(loaded.get(id)), Objects.requireNonNull(changes.get(id)), now));
         changes.forEach((id, some) -> {
-            long[] refused = answers.get(id); // null if the roster has lost all its copies
+            long[] refused = answers.get(id); // null if the roster has not answered
             for (ApplyOutbox.Change change : some) {
                 if (refused == null
                         || LongStream.of(refused)
@@ -171,15 +163,14 @@ public final class OutboxRelay {
     }
 
     /** Reads the workers whose next row is a put: their deadline depends on the one that they have. */
-    private Map<Name, WorkerLookup> findReplaced(Map<Name, Queue<Outbox.Committed>> rows) {
+    private Map<Name, WorkerLookup> findReplaced(Map<Name, Queue<Outbox.Committed>> rows, RosterRequests requests) {
         Map<Name, Queue<Outbox.Committed>> puts = new LinkedHashMap<>(rows);
         puts.values().removeIf(queue -> !isPut(queue.element()));
-        return StoredRosters.askAll(
-                puts,
-                (name, unused) -> kind(name.roster())
+        return requests.askAll(
+                puts.keySet(),
+                name -> kind(name.roster())
                         .rosters()
-                        .submit(name.roster().key(), new RosterQuery.FindWorker(name.worker()))
-                        .thenApply(found -> Objects.requireNonNullElse(found, WorkerLookup.UNKNOWN)));
+                        .submit(name.roster().key(), new RosterQuery.FindWorker(name.worker())));
     }
 
     private static boolean isPut(Outbox.Committed row) {
@@ -217,10 +208,6 @@ public final class OutboxRelay {
             case RUN -> new WorkerCommand.SteerWorkers(id, named, WorkerRoster.Steering.RUN, now);
             case TERMINATE -> new RosterCommand.Terminate(id, named, now);
         };
-    }
-
-    private static long termOf(RosterId roster, Map<String, Long> terms) {
-        return Objects.requireNonNull(terms.get(roster.kind()));
     }
 
     private Kind kind(RosterId roster) {

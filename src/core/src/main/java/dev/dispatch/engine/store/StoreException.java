@@ -16,13 +16,6 @@ public class StoreException extends RuntimeException {
         this.permanent = permanent;
     }
 
-    /** The instances that may act have changed during a load or save. No failure: the next attempt checks again. */
-    static final class Superseded extends StoreException {
-        Superseded() {
-            super("The list of voters has changed", false);
-        }
-    }
-
     /** Whether the same attempt will fail until somebody mends the store. A start is refused then. */
     public boolean isPermanent() {
         return permanent;

@@ -2,10 +2,12 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import dev.dispatch.engine.roster.SaveLog;
 import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,10 +20,14 @@ public final class StoreStatus {
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
     /** The end of a roster's changes at some time. */
-    private record Mark(long end, long at) {}
+    private record Sample(long end, long at) {}
+
+    /** The changes of a roster after the position {@code saved}. */
+    private record Backlog(long saved, long end, long size) {}
 
     private final Runnable errors;
-    private Map<Object, Mark> marks = new HashMap<>();
+    private Map<Object, Sample> samples = new HashMap<>();
+    private volatile Supplier<@Nullable String> outage = () -> null;
     private volatile long unsaved;
     private volatile int rejected;
     private volatile long unsavedSince = Long.MIN_VALUE;
@@ -90,20 +96,54 @@ public final class StoreStatus {
         return failure;
     }
 
-    synchronized void report(Map<?, UnsavedChanges> rosters, int rejectedRows, long now) {
-        Map<Object, Mark> next = new HashMap<>();
+    /** Says why the store of an application is away, and what that means for calls; null while it answers. */
+    public @Nullable String outage() {
+        return outage.get();
+    }
+
+    void watch(OutageDetector detector) {
+        outage = detector::outage;
+    }
+
+    void report(Map<?, UnsavedChanges> rosters, int rejectedRows, long now) {
+        Map<Object, Backlog> behind = new HashMap<>();
         rosters.forEach((roster, changes) -> {
             if (changes.waiting() > 0 || changes.incomplete()) {
-                Mark mark = marks.get(roster);
-                boolean older = mark != null && (mark.end() > changes.from() || changes.incomplete());
-                next.put(roster, older ? mark : new Mark(changes.end(), now));
+                behind.put(
+                        roster,
+                        new Backlog(
+                                changes.incomplete() ? Long.MIN_VALUE : changes.from(),
+                                changes.end(),
+                                changes.waiting()));
             }
         });
-        marks = next;
-        unsaved = rejectedRows
-                + rosters.values().stream().mapToLong(UnsavedChanges::waiting).sum();
+        update(behind, rejectedRows, now);
+    }
+
+    void report(Map<?, SaveLog.Summary> rosters, long now) {
+        Map<Object, Backlog> behind = new HashMap<>();
+        rosters.forEach((roster, log) -> {
+            if (log.unsaved() > 0) {
+                behind.put(roster, new Backlog(log.stored().number(), log.end(), log.unsaved()));
+            }
+        });
+        update(
+                behind,
+                rosters.values().stream().mapToInt(SaveLog.Summary::rejected).sum(),
+                now);
+    }
+
+    private synchronized void update(Map<Object, Backlog> behind, int rejectedRows, long now) {
+        Map<Object, Sample> next = new HashMap<>();
+        behind.forEach((roster, backlog) -> {
+            Sample last = samples.get(roster);
+            next.put(roster, last != null && last.end() > backlog.saved() ? last : new Sample(backlog.end(), now));
+        });
+        samples = next;
+        unsaved =
+                rejectedRows + behind.values().stream().mapToLong(Backlog::size).sum();
         rejected = rejectedRows;
-        unsavedSince = next.values().stream().mapToLong(Mark::at).min().orElse(Long.MIN_VALUE);
+        unsavedSince = next.values().stream().mapToLong(Sample::at).min().orElse(Long.MIN_VALUE);
     }
 
     /** From the first call on, the store is behind unless the next one follows in time: a thread that hangs reports nothing else. */

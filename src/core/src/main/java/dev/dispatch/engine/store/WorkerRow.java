@@ -20,7 +20,7 @@ final class WorkerRow {
 
     private static final String COLUMNS = """
             kind, roster, name, state, enlisted_at, turn, next_turn_at, last_turn_at, took_millis, version, paused, failures, \
-            failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, term, exact_state, \
+            failed_turn_at, failing_since, failed_at, failure, ended_at, schedule, planned_at, edit, exact_state, \
             finished, cause, attempts, stamp""";
 
     static final Upsert UPSERT = new Upsert(TABLE, COLUMNS, 3);
@@ -30,10 +30,6 @@ final class WorkerRow {
     private WorkerRow() {}
 
     static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker) {
-        return values(roster, worker, 0);
-    }
-
-    static @Nullable Object[] values(RosterId roster, WorkerSnapshot worker, long term) {
         WorkerEntry entry = WorkerEntry.of(worker);
         WorkerEntry.Failure failure = entry.failure();
         String exact = new String(entry.state(), StandardCharsets.UTF_8);
@@ -59,7 +55,6 @@ final class WorkerRow {
             entry.schedule(),
             entry.plannedAt() == Roster.NEVER ? null : entry.plannedAt(),
             entry.edit(),
-            term,
             state.equals(exact) ? null : exact,
             worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? 1 : 0,
             failure == null ? 0 : failure.cause(),
@@ -104,7 +99,6 @@ final class WorkerRow {
                         row.getLong("schedule"),
                         time(row, "planned_at", Roster.NEVER),
                         row.getInt("edit"),
-                        row.getLong("term"),
                         attempts.history()),
                 row.getLong("enlisted_at"),
                 row.getInt("turn"),

@@ -1,8 +1,14 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.cluster.Mandate;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.StoredCalls;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
+import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -26,7 +32,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -43,7 +48,8 @@ public final class WorkerStore {
 
     private final WorkerTable table;
     private final StoreStatus status;
-    private final StoreLoop loop;
+    private final CommitLoop loop;
+    private @Nullable Acknowledgments acknowledgments;
     private @Nullable Outbox outbox;
     private @Nullable InstanceTable instances;
 
@@ -53,10 +59,11 @@ public final class WorkerStore {
     /** One thread at most: lookups need one connection together, and know no transaction or tenant of their caller. */
     private final ExecutorService lookups;
 
-    WorkerStore(WorkerTable table, StoreStatus status, ErrorHandler failures) {
+    WorkerStore(
+            WorkerTable table, DispatchProperties.Acknowledge acknowledge, StoreStatus status, ErrorHandler failures) {
         this.table = table;
         this.status = status;
-        this.loop = new StoreLoop(table, status, failures, InstantSource.system(), System::nanoTime);
+        this.loop = new CommitLoop(table, acknowledge, status, failures, InstantSource.system(), System::nanoTime);
         this.reader = table;
         CustomizableThreadFactory threads = new CustomizableThreadFactory("worker-store-lookup-");
         threads.setDaemon(true);
@@ -90,7 +97,7 @@ public final class WorkerStore {
             beside = new WorkerTable(new ApplicationDatabase(bean, InstanceTable.TIMEOUT), cluster);
         } else {
             StoreLocation location = StoreLocation.of(properties).orElseThrow();
-            Connections connections = Connections.to(location, properties.store());
+            Connections connections = Connections.to(location, properties.store(), true);
             boolean isFile = location.file() != null; // which the connections of one instance must replace together
             Dialect dialect = isFile ? Dialect.SQLITE : Dialect.POSTGRESQL;
             table = new WorkerTable(connections, dialect, location.toString(), cluster);
@@ -111,7 +118,15 @@ public final class WorkerStore {
             table.leaveSchemaAlone();
             beside.leaveSchemaAlone();
         }
-        WorkerStore store = new WorkerStore(table, new StoreStatus(failures.meters()), failures.of("store"));
+        DispatchProperties.Acknowledge acknowledge = properties.store().acknowledge();
+        StoreStatus status = new StoreStatus(failures.meters());
+        failures.meters()
+                .gauge(
+                        "dispatch.store.durable",
+                        "0 while the store is away, so that calls are refused or not durable; else 1",
+                        null,
+                        () -> status.outage() == null ? 1 : 0);
+        WorkerStore store = new WorkerStore(table, acknowledge, status, failures.of("store"));
         store.outbox = table.application == null ? null : new Outbox(table, table.application);
         store.instances = new InstanceTable(beside);
         store.reader = reader;
@@ -123,9 +138,16 @@ public final class WorkerStore {
         return Objects.requireNonNull(instances);
     }
 
-    /** Has a quorum decide whether this instance may load and save; to be called before {@link #start}. */
-    public void obey(Supplier<Mandate> quorum) {
-        table.obey(quorum);
+    /** Lets calls reach this store; to be called before {@link #start}. */
+    public void connect(HazelcastInstance member, Instances cluster) {
+        acknowledgments = Acknowledgments.of(member, cluster.process());
+        loop.connect(cluster, acknowledgments);
+        member.getUserContext().put(Committer.KEY, loop);
+    }
+
+    /** For an isolated test, which must not fence others that have the same kinds in this store. */
+    public void isolate() {
+        table.isolate();
     }
 
     WorkerStore opened() {
@@ -152,11 +174,10 @@ public final class WorkerStore {
      * Begins to load and save the workers of these kinds. Both maps may grow later.
      *
      * @param keepEnded how long the ended workers of each kind can be found
-     * @param isAwaited whether callers wait for the store
      */
-    public void start(Map<String, Rosters> kinds, Map<String, Duration> keepEnded, boolean isAwaited) {
+    public void start(Map<String, Rosters> kinds, Map<String, Duration> keepEnded) {
         table.expect(keepEnded);
-        loop.serve(kinds, isAwaited);
+        loop.serve(kinds);
         loop.start();
     }
 
@@ -221,10 +242,13 @@ public final class WorkerStore {
         }
     }
 
-    /** Notes that turns wait for the store. Returns what ends the pause between two saves; any thread may call that. */
-    public Runnable awaitedByTurns() {
-        loop.holdRejected();
-        return loop::hurry;
+    public CommitLoop committer() {
+        return loop;
+    }
+
+    /** Only after {@link #connect}. */
+    public RosterAccess calls(String kind, RosterClient client) {
+        return new StoredCalls(kind, client, Objects.requireNonNull(acknowledgments));
     }
 
     /** Null unless the store is the database of the application. */
@@ -232,12 +256,11 @@ public final class WorkerStore {
         return outbox;
     }
 
-    /** Begins to apply the rows of the outbox, if there is one. Returns what wakes the loop after a commit. */
-    public Runnable relay(Map<String, OutboxRelay.Kind> kinds) {
+    /** Begins to apply the rows of the outbox, if there is one. */
+    public void relay(Map<String, OutboxRelay.Kind> kinds) {
         if (outbox != null) {
             loop.relay(new OutboxRelay(table, kinds, InstantSource.system()));
         }
-        return loop::wake;
     }
 
     /** The file, URL or database, for messages. */
@@ -249,7 +272,7 @@ public final class WorkerStore {
         return status;
     }
 
-    /** See {@link StoreLoop#awaitLoaded}. */
+    /** See {@link CommitLoop#awaitLoaded}. */
     public void awaitLoaded() {
         loop.awaitLoaded();
     }

@@ -3,7 +3,6 @@ package dev.dispatch.engine.store;
 import static dev.dispatch.engine.store.WorkerRow.TABLE;
 import static dev.dispatch.engine.store.WorkerRow.UPSERT;
 
-import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,16 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -70,11 +63,6 @@ class WorkerTable extends Database implements FencedTable {
 
     /** The kinds of this application, until the table has been checked for others. */
     private @Nullable Set<String> expected;
-
-    private Supplier<Mandate> quorum = () -> Mandate.ALWAYS;
-
-    /** As of {@link #acquire}. */
-    private Mandate held = Mandate.ALWAYS;
 
     private boolean wasOpened;
 
@@ -135,62 +123,6 @@ class WorkerTable extends Database implements FencedTable {
         schema.upgradeFrom(schema.version());
     }
 
-    /** Has a quorum decide whether this instance may load and save. */
-    void obey(Supplier<Mandate> decision) {
-        quorum = decision;
-    }
-
-    @Override
-    public boolean acquire() {
-        held = quorum.get();
-        return held.mayUseStore();
-    }
-
-    @Override
-    public long term() {
-        return held.term();
-    }
-
-    @Override
-    public void release() {
-        held = Mandate.ALWAYS;
-    }
-
-    @Override
-    public boolean isDenied() {
-        return quorum.get().isDenied();
-    }
-
-    /** Commits only in the epoch in which the changes were read. So a side that loads afterwards gets all that the other one has saved. */
-    @Override
-    public <T> T write(Function<JdbcTemplate, T> statements) {
-        Mandate mandate = requireHeld();
-        return super.write(jdbc -> {
-            T result = statements.apply(jdbc);
-            if (mandate.epoch() != 0) {
-                requireEpoch(jdbc, mandate.epoch()); // last, as its lock delays a side that takes over
-            }
-            return result;
-        });
-    }
-
-    private void requireEpoch(JdbcTemplate jdbc, long epoch) {
-        Pipeline pipeline = new Pipeline(dialect(), jdbc);
-        List<Long> stored = new ArrayList<>();
-        dialect().lockEpoch(pipeline, cluster, stored::add);
-        pipeline.flush();
-        if (!stored.contains(epoch)) {
-            throw new StoreException.Superseded();
-        }
-    }
-
-    private Mandate requireHeld() {
-        if (held.epoch() != 0 && !held.equals(quorum.get())) {
-            throw new StoreException.Superseded();
-        }
-        return held;
-    }
-
     /** Has {@link #maintain} keep the ended workers of each kind for its time, and warn once of the workers of other kinds. */
     void expect(Map<String, Duration> keepEnded) {
         expected = keepEnded.keySet();
@@ -218,11 +150,6 @@ class WorkerTable extends Database implements FencedTable {
     @Override
     public boolean createsFile(Set<RosterId> own) {
         return own.stream().anyMatch(roster -> roster.key() == 0);
-    }
-
-    @Override
-    public boolean replaysTurns() {
-        return false;
     }
 
     /** The kinds that have living workers. */
@@ -256,54 +183,6 @@ class WorkerTable extends Database implements FencedTable {
         return next.enlistedAt() == old.enlistedAt()
                 ? old.lives() && (!next.lives() || AGE.compare(next, old) >= 0)
                 : next.enlistedAt() > old.enlistedAt();
-    }
-
-    @Override
-    public Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers) {
-        return save(workers, Map.of(), Map.of());
-    }
-
-    @Override
-    public Map<Row, String> save(
-            Map<RosterId, List<WorkerSnapshot>> workers,
-            Map<RosterId, List<Receipt>> receipts,
-            Map<RosterId, Long> earliestTerms) {
-        workers.values().forEach(states -> states.forEach(this::measure));
-        Map<RosterId, Map<String, List<Receipt>>> byName = new HashMap<>();
-        receipts.forEach((id, some) -> byName.put(id, some.stream().collect(Collectors.groupingBy(Receipt::name))));
-        Function<Row, Stream<Receipt>> applied = row ->
-                byName
-                        .getOrDefault(row.roster(), Map.of())
-                        .getOrDefault(row.worker().name(), List.of())
-                        .stream();
-        Map<Row, String> rejected = save(
-                workers,
-                batchSize(),
-                UPSERT,
-                row -> WorkerRow.values(row.roster(), row.worker(), termOf(row, earliestTerms)),
-                (jdbc, rows) -> Outbox.delete(jdbc, rows.stream().flatMap(applied)));
-        // Left are the rows that found no worker, and those of rejected workers, which must not be applied again
-        Set<Receipt> rest =
-                receipts.values().stream().flatMap(List::stream).collect(Collectors.toCollection(HashSet::new));
-        workers.forEach((id, saved) ->
-                saved.forEach(worker -> applied.apply(new Row(id, worker)).forEach(rest::remove)));
-        rejected.keySet().stream().flatMap(applied).forEach(rest::add);
-        if (!rest.isEmpty()) {
-            write(jdbc -> {
-                Outbox.delete(jdbc, rest.stream());
-                return rest;
-            });
-        }
-        return rejected;
-    }
-
-    /**
-     * A changed worker gets the term of the save, so a change from just before a failover wins a merge. A worker that is as it was loaded
-     * keeps its term, or it would outrank an unsaved change of another side.
-     */
-    private long termOf(Row row, Map<RosterId, Long> earliestTerms) {
-        long own = WorkerEntry.of(row.worker()).term();
-        return own < earliestTerms.getOrDefault(row.roster(), 0L) ? own : Math.max(own, term());
     }
 
     /** Keeps the marks in memory, so that tests that share a database and kinds do not fence each other. Must precede the first load. */
@@ -346,17 +225,6 @@ class WorkerTable extends Database implements FencedTable {
         return query(jdbc -> jdbc.query(select, (row, index) -> WorkerRow.read(row), roster.kind(), roster.key(), name))
                 .stream()
                 .findFirst();
-    }
-
-    @Override
-    public void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
-        long term = requireHeld().term();
-        Map<RosterId, WorkerRoster> empty = new TreeMap<>();
-        rosters.forEach(id -> empty.put(id, WorkerRoster.stored(now * POSITIONS_PER_MILLI)));
-        empty.values().forEach(roster -> roster.enter(term));
-        fill(empty, now, complete -> {
-            var unused = receiver.applyAsInt(new TreeMap<>(complete));
-        });
     }
 
     /**
@@ -451,16 +319,5 @@ class WorkerTable extends Database implements FencedTable {
         write(jdbc -> jdbc.batchUpdate(
                 "UPDATE dispatch_workers SET exact_state = state, state = ? WHERE kind = ? AND roster = ? AND name = ? AND state = ?",
                 updates));
-    }
-
-    @Override
-    public void endMissing(RosterId roster, Map<String, Long> living, long endedAt) {
-        endMissing(
-                TABLE,
-                "kind = ? AND roster = ?",
-                List.of(roster.kind(), roster.key()),
-                "ended_at = " + endedAt,
-                living,
-                endedAt);
     }
 }

@@ -3,7 +3,6 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
-import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
 final class ClusterRosters implements RosterAccess {
-    private record Connection(RosterClient client, HeapBudget heap, BooleanSupplier isSuspended) {}
+    private record Connection(RosterAccess client, HeapBudget heap, BooleanSupplier isSuspended) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -26,7 +25,7 @@ final class ClusterRosters implements RosterAccess {
     private volatile @Nullable String refusal;
 
     /** {@code isSuspended} says whether the others may have removed this instance, after a freeze. */
-    void open(RosterClient client, HeapBudget heap, BooleanSupplier isSuspended) {
+    void open(RosterAccess client, HeapBudget heap, BooleanSupplier isSuspended) {
         connection = new Connection(client, heap, isSuspended);
     }
 
@@ -60,12 +59,12 @@ final class ClusterRosters implements RosterAccess {
 
     @Override
     public Set<Integer> keys() {
-        return connection().client().rosters().all();
+        return connection().client().keys();
     }
 
     @Override
     public int key(String name) {
-        return connection().client().rosters().key(name);
+        return connection().client().key(name);
     }
 
     @Override
@@ -74,7 +73,7 @@ final class ClusterRosters implements RosterAccess {
     }
 
     @Override
-    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         changes.readLock().lock();
         try {
             Connection opened = connection();
@@ -83,7 +82,7 @@ final class ClusterRosters implements RosterAccess {
                 throw new WorkersUnavailableException(
                         "This instance was frozen; changes are refused until it has rejoined the others", null);
             }
-            return opened.client().execute(commands);
+            return opened.client().sum(commands);
         } finally {
             changes.readLock().unlock();
         }
@@ -96,6 +95,6 @@ final class ClusterRosters implements RosterAccess {
 
     @Override
     public LocatedWorker locate(WorkerSnapshot worker) {
-        return connection().client().rosters().locate(worker);
+        return connection().client().locate(worker);
     }
 }

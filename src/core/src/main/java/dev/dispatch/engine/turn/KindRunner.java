@@ -15,6 +15,7 @@ import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.WorkerPager;
+import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerQuery;
@@ -146,13 +147,20 @@ public final class KindRunner<S> {
                 MAPS + kind.name(),
                 stored,
                 "The instance where this worker belongs has not loaded it yet");
-        return new RosterClient(all, instances, new RosterMerges(member, all, List::of, failures), properties);
+        RosterMerges merges = new RosterMerges(all, List::of, failures);
+        // With a store, an instance drops its rosters before it rejoins
+        return new RosterClient(all, instances, stored ? merges : merges.listenTo(member), properties);
+    }
+
+    /** See {@link SpellingCheck}; must be called before the store starts. */
+    public void checkSpelling(RosterClient client, Optional<WorkerStore> store) {
+        SpellingCheck.run(kind, client.rosters(), client.instances().processes().size() > 1, store);
     }
 
     /**
      * Accepts calls and looks after the rosters that live here, but takes no turns yet.
      *
-     * @throws StartRefusedException if the settings of the kind do not fit this instance or the stored states
+     * @throws StartRefusedException if the settings of the kind do not fit this instance
      */
     public void start(
             HazelcastInstance member,
@@ -168,7 +176,7 @@ public final class KindRunner<S> {
                     "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
                             .formatted(kind.name()));
         }
-        SpellingCheck.run(kind, client.rosters(), client.instances().processes().size() > 1, store);
+
         KindMetrics metrics = new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters()));
         Executor threads = threads(kind);
         ErrorHandler handler = failures.of("workers-" + kind.name());
@@ -176,9 +184,9 @@ public final class KindRunner<S> {
         RateLimit<RunningTurn<?>> rate = Double.isInfinite(perSecond)
                 ? null
                 : new RateLimit<>(kind.name(), perSecond, member.getMap(RATES), clusterClock, threads, handler);
-        Runnable saveNow = kind.settings().awaitStore() ? store.orElseThrow().awaitedByTurns() : () -> {};
+        Committer committer = store.map(WorkerStore::committer).orElse(null);
         TurnLoop<S> loop =
-                new TurnLoop<>(kind, client, cluster, saveNow, clock, threads, gates, rate, metrics, handler);
+                new TurnLoop<>(kind, client, cluster, committer, clock, threads, gates, rate, metrics, handler);
         cluster.subscribe(loop::noticeChange);
         IMap<String, String> stackTraces = member.getMap(STACK_TRACES);
         kind.observer().stackTraces.sendTo((fingerprint, text) -> {
@@ -189,11 +197,11 @@ public final class KindRunner<S> {
                 new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS),
                 loop,
                 metrics,
-                new RelayedKind<>(workers, client, cluster::isSuspended),
+                new RelayedKind<>(workers, client),
                 stackTraces);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.use(new OutboxWriter(outbox, client.rosters())));
-        rosters.open(client, heap, cluster::isSuspended);
+        rosters.open(store.map(opened -> opened.calls(kind.name(), client)).orElse(client), heap, cluster::isSuspended);
         loop.start();
     }
 

@@ -14,7 +14,6 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Worker;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +101,7 @@ public final class ManualRoster<S> implements RosterAccess {
     }
 
     private Exchange.Answer exchange(int limit, List<Result> results) {
-        Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, limit, true, false);
+        Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false);
         Exchange.Answer answer = roster.exchange(
                 new Exchange(
                         new Placement(PROCESS, "", clock.now()),
@@ -129,10 +128,10 @@ public final class ManualRoster<S> implements RosterAccess {
     }
 
     @Override
-    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
-        Map<Integer, R> answers = new HashMap<>();
-        commands.forEach((key, command) -> answers.put(key, command.run(roster)));
-        return answers;
+    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        return commands.values().stream()
+                .mapToInt(command -> command.run(roster))
+                .sum();
     }
 
     @Override

@@ -6,11 +6,9 @@ import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.OutboxRelay;
-import java.util.function.BooleanSupplier;
 
 /** A kind as the relay of the outbox sees it. */
-record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSupplier isSuspended)
-        implements OutboxRelay.Kind {
+record RelayedKind<S>(KindWorkers<S> workers, RosterClient client) implements OutboxRelay.Kind {
 
     @Override
     public Rosters rosters() {
@@ -19,12 +17,7 @@ record RelayedKind<S>(KindWorkers<S> workers, RosterClient client, BooleanSuppli
 
     @Override
     public boolean isWritable() {
-        return client.isWritable() && !isSuspended.getAsBoolean();
-    }
-
-    @Override
-    public long term() {
-        return client.instances().mandate().term();
+        return client.isWritable();
     }
 
     @Override

@@ -245,11 +245,19 @@ final class RosterLink {
             String host,
             Exchange.Request request,
             long firstToken,
-            long term,
+            long epoch,
             boolean isStopping) {
         long[] tokens = running.keySet().stream().mapToLong(Long::longValue).toArray();
         exchange = new Exchange(
-                here, process, host, isOwn ? request : null, firstToken, Results.of(results), tokens, term, isStopping);
+                here,
+                process,
+                host,
+                isOwn ? request : null,
+                firstToken,
+                Results.of(results),
+                tokens,
+                epoch,
+                isStopping);
         results.clear();
         deliverAt = Roster.NEVER;
         isUnsettled = false;

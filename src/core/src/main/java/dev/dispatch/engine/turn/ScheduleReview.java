@@ -107,8 +107,7 @@ final class ScheduleReview<S> {
             }
         }
         return changes.isEmpty()
-                || rosters.execute(Map.of(key, new WorkerCommand.RescheduleWorkers(Results.of(changes))))
-                        .containsValue(changes.size());
+                || rosters.sum(Map.of(key, new WorkerCommand.RescheduleWorkers(Results.of(changes)))) == changes.size();
     }
 
     /** From 0 to 1, and spread evenly also for similar names. */

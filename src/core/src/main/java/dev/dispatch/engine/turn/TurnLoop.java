@@ -1,10 +1,11 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
@@ -49,7 +50,7 @@ final class TurnLoop<S> {
     private final RosterClient client;
     private final Instances instances;
     private final ClusterWatch cluster;
-    private final Runnable saveNow;
+    private final @Nullable Committer committer;
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler failures;
@@ -64,7 +65,7 @@ final class TurnLoop<S> {
     private Runnable wake;
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
-    private Mandate mandate = Mandate.PENDING;
+    private Permit permit = Permit.PENDING;
     private boolean wasSuspended;
     private boolean takesTurns;
     private boolean isEnding;
@@ -88,7 +89,7 @@ final class TurnLoop<S> {
     /**
      * Starts nothing yet.
      *
-     * @param saveNow has the store save without its pause
+     * @param committer null without a store
      * @param gates of the application's connection pools
      * @param rate null if the kind has none
      */
@@ -96,7 +97,7 @@ final class TurnLoop<S> {
             WorkerKind<S> kind,
             RosterClient client,
             ClusterWatch cluster,
-            Runnable saveNow,
+            @Nullable Committer committer,
             InstantSource clock,
             Executor executor,
             List<PoolGate> gates,
@@ -107,7 +108,7 @@ final class TurnLoop<S> {
         this.client = client;
         this.instances = client.instances();
         this.cluster = cluster;
-        this.saveNow = saveNow;
+        this.committer = committer;
         this.clock = clock;
         this.metrics = metrics;
         this.failures = failures;
@@ -257,14 +258,14 @@ final class TurnLoop<S> {
         long pause = polls ? PoolLimit.ADJUST_MILLIS : Long.MAX_VALUE;
         pause = threads.grow(now) ? STEP_MILLIS : pause;
         noticeSuspension();
-        noticeMandate();
-        if (!mandate.isGranted() || !client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
+        noticePermit();
+        if (!permit.isGranted() || !client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
             if (hasClusterChanged) {
                 noticeMoves();
             }
             check(now);
             haveTurnsEnded |=
-                    isEnding && mandate.isDenied() && running().findAny().isEmpty();
+                    isEnding && permit.isDenied() && running().findAny().isEmpty();
             return Math.min(pause, RETRY_MILLIS);
         }
         if (noticeProcesses() || hasClusterChanged) {
@@ -337,16 +338,16 @@ final class TurnLoop<S> {
         wasSuspended = suspends;
     }
 
-    /** Another side repeats the turns of an instance that may not act. Each roster must learn a new term. */
-    private void noticeMandate() {
-        Mandate present = instances.mandate();
-        if (present.isDenied() && !mandate.isDenied()) {
+    /** Another side repeats the turns of an instance that may not act. An exchange from before a loss is repeated. */
+    private void noticePermit() {
+        Permit present = instances.permit();
+        if (present.isDenied() && !permit.isDenied()) {
             interrupt("Interrupted, as its instance was cut off from the others");
         }
-        if (present.term() != mandate.term()) {
+        if (present.since() != permit.since()) {
             rosters.values().forEach(RosterLink::repeat);
         }
-        mandate = present;
+        permit = present;
     }
 
     /**
@@ -408,7 +409,7 @@ final class TurnLoop<S> {
     /** What may keep due turns from beginning; null if nothing is known, or if that is intended. */
     private @Nullable String obstacle() {
         String prefix = "dispatch.workers." + kind.name();
-        if (!takesTurns || isEnding || mandate.isDenied()) {
+        if (!takesTurns || isEnding || permit.isDenied()) {
             return null;
         }
         if (!instances.areEnough()) {
@@ -459,9 +460,10 @@ final class TurnLoop<S> {
                         isOutnumbered || wasSuspended,
                         limit,
                         takesSuspect,
-                        kind.settings().awaitStore()),
+                        kind.settings().awaitStore(),
+                        committer != null && committer.outage() == null),
                 nextToken,
-                mandate.term(),
+                permit.since(),
                 isStopping);
         nextToken += limit + 1;
         client.rosters()
@@ -495,7 +497,7 @@ final class TurnLoop<S> {
         if (!roster.awaits(exchange)) {
             return; // it was repeated
         }
-        if (!instances.mandate().holdsIn(exchange.term())) {
+        if (!instances.permit().isGrantedSince(exchange.epoch())) {
             roster.repeat(); // its backup may have been lost, and go on without these turns
         } else if (failure != null) {
             roster.repeat();
@@ -521,8 +523,8 @@ final class TurnLoop<S> {
         if (!answer.isAtHome()) {
             hasClusterChanged = true;
         }
-        if (answer.awaitsSave()) {
-            saveNow.run();
+        if (answer.awaitsSave() && kind.settings().awaitStore() && committer != null) {
+            committer.requestSave(kind.name(), roster.key);
         }
     }
 }

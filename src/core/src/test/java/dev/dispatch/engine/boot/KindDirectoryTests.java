@@ -8,7 +8,7 @@ import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
 import dev.dispatch.engine.boot.KindDirectory.Description;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class KindDirectoryTests {
     private final TestHazelcastFactory factory = new TestHazelcastFactory();
-    private volatile Mandate mandate = Mandate.denied("Another cluster runs mails");
+    private volatile Permit permit = Permit.denied("Another cluster runs mails");
 
     @AfterEach
     void stop() {
@@ -34,7 +34,7 @@ class KindDirectoryTests {
         assertThat(old.refresh()).isFalse();
         assertThat(old.foreign()).isEmpty();
 
-        mandate = Mandate.ALWAYS;
+        permit = Permit.ALWAYS;
         await().until(old::refresh);
         assertThat(old.foreign().values()).containsExactly(mails);
     }
@@ -44,6 +44,6 @@ class KindDirectoryTests {
         config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, kind.name());
         KindDirectory.configure(config);
         return new KindDirectory(
-                factory.newHazelcastInstance(config), mock(Instances.class, call -> mandate), List.of(kind));
+                factory.newHazelcastInstance(config), mock(Instances.class, call -> permit), List.of(kind));
     }
 }

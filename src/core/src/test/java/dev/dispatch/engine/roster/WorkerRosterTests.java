@@ -35,6 +35,8 @@ class WorkerRosterTests {
     private boolean isOutnumbered;
     private boolean takesSuspect = true;
     private boolean awaitsStore;
+    private boolean awaitsCalls = true;
+    private long epoch;
     private long now = 1_000;
     private long nextToken = 1;
     private final List<Object> heard = new ArrayList<>();
@@ -78,12 +80,13 @@ class WorkerRosterTests {
                         process,
                         "web-1",
                         limit > 0
-                                ? new Exchange.Request(processes, isOutnumbered, limit, takesSuspect, awaitsStore)
+                                ? new Exchange.Request(
+                                        processes, isOutnumbered, limit, takesSuspect, awaitsStore, awaitsCalls)
                                 : null,
                         nextToken,
                         Results.of(results),
                         running,
-                        0),
+                        epoch),
                 watcher);
         nextToken += limit + 1;
         return answer;
@@ -223,12 +226,12 @@ class WorkerRosterTests {
 
     @Test
     void saveWakesTheHomeIfATurnWaitsForIt() {
-        roster = WorkerRoster.stored(1);
+        load();
         awaitsStore = true;
         enlist("Ada");
         assertThat(exchange(GOTHAM, 10, List.of()).awaitsSave()).isTrue();
 
-        roster.markSaved(GOTHAM, roster.position(), false);
+        save();
 
         assertThat(heard).containsExactly(now);
     }
@@ -274,35 +277,36 @@ class WorkerRosterTests {
 
     @Test
     void loadedWorkerWaitsForItsLastRowOfTheOutboxHoweverLateTurnsBegin() {
-        roster = WorkerRoster.stored(0);
+        load();
         enlist("Ada");
         roster.awaitOutbox(new Receipt("Ada", 1, 1));
         now += 3_600_000;
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
-        assertThat(roster.apply(new Receipt("Ada", 1, 0), 0, () -> true, true, now))
+        assertThat(roster.apply(new Receipt("Ada", 1, 0), roster.saves().stored(), () -> true, true, now))
                 .isTrue();
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
-        assertThat(roster.apply(new Receipt("Ada", 2, 0), 0, () -> true, false, now))
+        assertThat(roster.apply(new Receipt("Ada", 2, 0), roster.saves().stored(), () -> true, false, now))
                 .isTrue();
         begin(GOTHAM);
     }
 
     @Test
     void rowThatWasReadBeforeItsDeletionIsNotAppliedAgain() {
-        roster = WorkerRoster.stored(0);
+        load();
         exchange(GOTHAM, 10, List.of());
         Receipt row = new Receipt("Ada", 1, 0);
         AtomicInteger applied = new AtomicInteger();
-        Runnable apply = () -> roster.apply(row, 0, () -> applied.incrementAndGet() > 0, false, now);
+        Mark read = roster.saves().stored();
+        Runnable apply = () -> roster.apply(row, read, () -> applied.incrementAndGet() > 0, false, now);
 
         apply.run();
         apply.run();
-        assertThat(roster.unsaved(1).receipts()).containsExactly(row);
-        roster.markSaved(GOTHAM, roster.position(), false);
+        assertThat(roster.checkpoint()).returns(List.of(row), Checkpoint::receipts);
+        save();
         apply.run();
 
-        assertThat(roster.unsaved(1).receipts()).isEmpty();
+        assertThat(roster.checkpoint()).isNull();
         assertThat(applied).hasValue(1);
     }
 
@@ -530,11 +534,80 @@ class WorkerRosterTests {
         return WorkerRoster.of(roster.snapshot(), roster.extras());
     }
 
-    /** Returns how many changes were listed for the store. */
+    private void load() {
+        roster = WorkerRoster.stored(Mark.NONE, 1);
+        save();
+    }
+
+    /** Returns how many workers were saved. */
     private long save() {
-        long listed = roster.unsaved(0).waiting();
-        assertThat(roster.markSaved(GOTHAM, roster.position(), true)).isTrue();
-        return listed;
+        Checkpoint saved = roster.checkpoint();
+        if (saved == null) {
+            return 0;
+        }
+        roster.compare(saved.from(), saved.to(), epoch);
+        return saved.workers().size();
+    }
+
+    private void awaited(Runnable call) {
+        roster.runAwaited(() -> {
+            call.run();
+            return 0;
+        });
+    }
+
+    @Test
+    void onlyTheTurnThatWouldSeeTheStateOfACallWaitsForTheStore() {
+        load();
+        enlist("Bob");
+        awaited(() -> steer(Steering.RUN));
+        awaited(() -> enlist("Ada"));
+        roster = copy();
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Bob");
+        save();
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .contains("Ada");
+    }
+
+    @Test
+    void turnWaitsForNoCallWhileTheStoreIsAway() {
+        load();
+        awaited(() -> enlist("Ada"));
+        awaitsCalls = false;
+
+        begin(GOTHAM);
+    }
+
+    @Test
+    void turnThatHasWaitedForOneCallComesBeforeTheNextUpdate() {
+        load();
+        awaited(() -> enlist("Ada"));
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        save();
+
+        assertThat(roster.update(
+                        UUID.randomUUID(), "Ada", 1_000, task("Ada").revision(), state("x"), false, due(now), now))
+                .isEqualTo(Update.OUTDATED);
+        begin(GOTHAM);
+    }
+
+    @Test
+    void afterALossARosterTakesResultsButHandsOutNoTurnUntilItIsCompared() {
+        load();
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        epoch = 2;
+
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
+                        .due())
+                .isEmpty();
+        assertThat(stateOf("Ada")).isEqualTo("done");
+        roster.compare(roster.saves().stored(), roster.saves().stored(), epoch);
+        begin(GOTHAM);
     }
 
     @Test
@@ -606,7 +679,7 @@ class WorkerRosterTests {
 
     @Test
     void turnThatAwaitsTheStoreBeginsWhenItsStateIsSaved() {
-        roster = WorkerRoster.stored(1);
+        load();
         awaitsStore = true;
         enlist("Ada");
         for (int turn = 0; turn < 3; turn++) {
@@ -619,13 +692,15 @@ class WorkerRosterTests {
     @ParameterizedTest
     @CsvSource({"30000, 90", "1000, 3"})
     void storeGetsEachOfNinetyRareTurnsAndOneFrequentTurnInThirtySeconds(long intervalMillis, long listed) {
-        roster = WorkerRoster.stored(1);
+        load();
         enlist("Ada");
+        long saved = save();
         for (int turn = 0; turn < 90; turn++) {
             takeTurn("Ada", intervalMillis);
+            saved += save();
             now += intervalMillis;
         }
-        assertThat(save()).as("with the enlistment").isEqualTo(1 + listed);
+        assertThat(saved).as("with the enlistment").isEqualTo(1 + listed);
     }
 
     @Test
@@ -682,13 +757,13 @@ class WorkerRosterTests {
     @ParameterizedTest
     @ValueSource(strings = {"run", "resume", "update", "crash"})
     void turnNeverOvertakesAWaitingRowOfTheOutbox(String event) {
-        roster = WorkerRoster.stored(0);
+        load();
         enlist("Ada");
         if (event.equals("crash")) {
             crashTwice();
         }
         Receipt put = new Receipt("Ada", 1, 0);
-        roster.apply(put, 0, () -> false, false, now);
+        roster.apply(put, roster.saves().stored(), () -> false, false, now);
 
         switch (event) {
             case "run" -> steer(Steering.RUN);
@@ -698,7 +773,7 @@ class WorkerRosterTests {
         }
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
-        roster.apply(put, 0, () -> true, false, now);
+        roster.apply(put, roster.saves().stored(), () -> true, false, now);
         begin(GOTHAM);
     }
 }

@@ -257,7 +257,6 @@ class ScheduleReviewTests {
                 next.schedule(),
                 next.plannedAt(),
                 0,
-                0,
                 null);
         ((Roster) field(field(workers, "rosters"), "roster"))
                 .restore(new WorkerSnapshot(name, task, 1, 0, next.at(), 0, null));

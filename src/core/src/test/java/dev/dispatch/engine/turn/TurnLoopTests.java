@@ -20,7 +20,7 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.Mandate;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.ClusterWatch;
@@ -80,14 +80,14 @@ class TurnLoopTests {
     private Worker<String> worker = (state, turn) -> state;
     private final KindMetrics metrics = mock();
     private Executor threads = task -> new FutureTask<>(task, null).run();
-    private Mandate mandate = Mandate.ALWAYS;
+    private Permit permit = Permit.ALWAYS;
     private List<PoolGate> gates = List.of();
     private @Nullable RateLimit<RunningTurn<?>> rate;
 
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
         when(client.isWritable()).thenReturn(true);
-        when(client.instances().mandate()).then(call -> mandate);
+        when(client.instances().permit()).then(call -> permit);
         when(client.instances().process()).thenReturn(PROCESS);
         when(client.instances().host()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
@@ -100,7 +100,7 @@ class TurnLoopTests {
                 new WorkerKind<>("sites", () -> worker, codec, settings),
                 client,
                 new ClusterWatch(client, () -> now, () -> isSuspended),
-                () -> {},
+                null,
                 () -> now,
                 threads,
                 gates,
@@ -228,11 +228,11 @@ class TurnLoopTests {
     void turnsOfAnExchangeDoNotBeginIfAnInstanceWasLostMeanwhile() {
         WorkerRoster roster = rosterOf(1);
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
-        Mandate next = new Mandate(Mandate.State.GRANTED, 2, 2, 1, "");
+        Permit next = Permit.granted(2, 2);
         Rosters rosters = client.rosters();
         doAnswer(call -> {
                     Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
-                    mandate = answer.due().isEmpty() || mandate.equals(next) ? mandate : Mandate.PENDING;
+                    permit = answer.due().isEmpty() || permit.equals(next) ? permit : Permit.PENDING;
                     return CompletableFuture.completedStage(answer);
                 })
                 .when(rosters)
@@ -241,10 +241,10 @@ class TurnLoopTests {
         worker = (state, turn) -> "turn " + turns.incrementAndGet();
 
         run(loop, 2_000);
-        assertThat(mandate).isEqualTo(Mandate.PENDING);
+        assertThat(permit).isEqualTo(Permit.PENDING);
         assertThat(turns).hasValue(0);
 
-        mandate = next;
+        permit = next;
         run(loop, 500);
         assertThat(turns).hasValueGreaterThan(0);
     }
@@ -361,18 +361,18 @@ class TurnLoopTests {
 
     @Test
     void loadedRosterIsAskedForTurns() {
-        assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 8, false, false));
+        assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 8, false, false, false));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
-        assertThat(requestAfter(Map.of())).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false));
+        assertThat(requestAfter(Map.of())).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false));
     }
 
     @Test
     void suspendedCenterTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
-        assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false));
+        assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false));
     }
 
     @ParameterizedTest
@@ -437,7 +437,7 @@ class TurnLoopTests {
     }
 
     private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
-        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false);
+        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false);
         Placement here = new Placement(process, "", now);
         return roster.exchange(
                         new Exchange(here, process, "web-2", request, token, Results.of(List.of()), new long[0], 0))

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.registry.protocol;
 
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.WorkerRoster;
 import java.util.List;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Applies rows of the outbox, one of each name, and answers the ids of those that must wait; see {@link WorkerRoster#apply}.
  */
-public record ApplyOutbox(long from, List<Change> changes, long now) implements WorkerCommand<long[]> {
+public record ApplyOutbox(Mark from, List<Change> changes, long now) implements WorkerCommand<long[]> {
 
     /** Any answer of a command. */
     public static final int ANY = -1;

@@ -6,15 +6,20 @@ import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.history.Survey;
+import dev.dispatch.engine.roster.Acknowledgment;
+import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.ManualRuns;
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.RosterSnapshot;
+import dev.dispatch.engine.roster.SaveLog;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerLookup;
@@ -36,6 +41,7 @@ public final class ProtocolTypes {
     /** The types for rosters of applications. */
     public static List<CompactType<?>> ofWorkers() {
         var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
+        var call = recordType("dispatch.call", Call.Request.class);
         return with(
                 roster(new WorkerRoster(), WorkerRoster.Extras.class, WorkerRoster::extras, WorkerRoster::of),
                 exchange,
@@ -44,10 +50,30 @@ public final class ProtocolTypes {
                         new WorkerCommand.HandOut(exchange.specimen(), null),
                         in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command")), null),
                         (out, handOut) -> out.writeCompact("command", handOut.command())),
-                recordType("dispatch.in-term", WorkerCommand.InTerm.class),
-                recordType("dispatch.retire", WorkerCommand.Retire.class),
-                recordType("dispatch.repeat", WorkerCommand.Repeat.class),
-                recordType("dispatch.list-rest", WorkerCommand.ListRest.class),
+                new CompactType<>(
+                        call.typeName(),
+                        new Call(call.specimen()),
+                        in -> new Call(call.read(in)),
+                        (out, each) -> call.write(out, each.request())),
+                Acknowledgments.TYPE,
+                recordType("dispatch.awaited", WorkerCommand.Awaited.class),
+                recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
+                recordType("dispatch.call-reply", Call.Reply.class),
+                recordType("dispatch.mark", Mark.class),
+                recordType("dispatch.checkpoint", Checkpoint.class),
+                recordType("dispatch.acknowledgment", Acknowledgment.class),
+                recordType("dispatch.rejection", Rejection.class),
+                recordType("dispatch.save-log", SaveLog.Snapshot.class),
+                recordType("dispatch.unsaved-change", SaveLog.Change.class),
+                recordType("dispatch.save-summary", SaveLog.Summary.class),
+                recordType("dispatch.summarize", SaveCommand.Summarize.class),
+                recordType("dispatch.take-checkpoint", SaveCommand.TakeCheckpoint.class),
+                recordType("dispatch.record-checkpoint", SaveCommand.RecordCheckpoint.class),
+                recordType("dispatch.compare", SaveCommand.Compare.class),
+                recordType("dispatch.list-rest", SaveCommand.ListRest.class),
+                recordType("dispatch.require-full-save", SaveCommand.RequireFullSave.class),
+                recordType("dispatch.retry-rejected", SaveCommand.RetryRejected.class),
+                recordType("dispatch.unload", SaveCommand.Unload.class),
                 recordType("dispatch.apply-outbox", ApplyOutbox.class),
                 recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
                 recordType("dispatch.receipt", Receipt.class),

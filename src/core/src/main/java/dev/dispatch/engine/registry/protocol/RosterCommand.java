@@ -5,6 +5,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import java.util.Map.Entry;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +16,21 @@ import org.jspecify.annotations.Nullable;
 public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nullable R> {
     R run(Roster roster);
 
+    /** The names that a call with this command is about. The call fails if the store rejects one of these workers. */
+    default Predicate<String> subjects() {
+        return name -> false;
+    }
+
+    /** Whether this answer only asks the caller to try again, so that the store need not confirm it. */
+    default boolean isConflict(R answer) {
+        return false;
+    }
+
     @Override
     default @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
         Roster roster = entry.getValue();
         // changed in place: the map holds the object itself, so setting it again is not needed
-        return roster == null || roster.isStale() ? null : run(roster);
+        return roster == null || !roster.isLoaded() ? null : run(roster);
     }
 
     /** Terminates the selected workers of a roster, and answers how many there were. */
@@ -28,17 +39,21 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         public Integer run(Roster roster) {
             return roster.terminate(command, selection, now);
         }
+
+        @Override
+        public Predicate<String> subjects() {
+            return selection.selectsName();
+        }
     }
 
-    /** Creates a roster from the store, or refreshes a stale one; answers whether it did. */
+    /** Creates a roster from the store, unless it exists; answers whether it did. */
     record LoadRoster(Roster loaded) implements EntryProcessor<Integer, Roster, Boolean> {
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {
-            Roster present = entry.getValue();
-            if (present != null && !present.isStale()) {
+            if (entry.getValue() != null) {
                 return false;
             }
-            entry.setValue(present == null ? loaded : present.refreshed(loaded));
+            entry.setValue(loaded);
             return true;
         }
     }
@@ -52,11 +67,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {
             Roster present = entry.getValue();
-            Roster merged = Roster.merge(present == null ? other : present, other);
-            if (present == null) {
-                merged.adopt();
-            }
-            entry.setValue(merged);
+            entry.setValue(Roster.merge(present == null ? other : present, other));
             return true;
         }
     }

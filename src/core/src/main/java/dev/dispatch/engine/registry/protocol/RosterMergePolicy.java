@@ -12,9 +12,7 @@ public class RosterMergePolicy implements SplitBrainMergePolicy<Object, MergingV
     @Override
     public Object merge(MergingValue<Object> merging, @Nullable MergingValue<Object> existing) {
         Object other = merging.getDeserializedValue();
-        if (existing == null && other instanceof Roster roster) {
-            roster.adopt();
-        }
+
         return existing == null ? other : combine(existing.getDeserializedValue(), other);
     }
 

@@ -12,25 +12,19 @@ import org.jspecify.annotations.Nullable;
 public final class WakeStore implements EntryProcessor<Integer, Roster, Boolean>, ReadOnly, HazelcastInstanceAware {
 
     private static final long serialVersionUID = 1;
-    private static final String LISTENER = "dispatch.wake-store";
 
-    private transient volatile @Nullable Runnable listener;
-
-    /** The listener runs on a partition thread, and must not block. */
-    public static void listen(HazelcastInstance member, Runnable listener) {
-        member.getUserContext().put(LISTENER, listener);
-    }
+    private transient volatile @Nullable Committer committer;
 
     @Override
     public void setHazelcastInstance(HazelcastInstance member) {
-        listener = (Runnable) member.getUserContext().get(LISTENER);
+        committer = Committer.of(member);
     }
 
     @Override
     public Boolean process(Entry<Integer, @Nullable Roster> entry) {
-        Runnable present = listener;
+        Committer present = committer;
         if (present != null) {
-            present.run();
+            present.requestRelay();
         }
         return present != null;
     }

@@ -12,9 +12,12 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map.Entry;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A change of a {@link WorkerRoster}. */
@@ -26,46 +29,24 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         return run((WorkerRoster) roster);
     }
 
-    /** Executes a command in a term; see {@link WorkerRoster#enter}. */
-    record InTerm<R>(long term, RosterCommand<R> command) implements WorkerCommand<R> {
-        /** The command alone if the cluster has no terms. */
-        public static <R> RosterCommand<R> of(long term, RosterCommand<R> command) {
-            return term == 0 ? command : new InTerm<>(term, command);
-        }
-
+    /** See {@link WorkerRoster#runAwaited}. */
+    record Awaited(RosterCommand<Integer> command) implements WorkerCommand<Integer> {
         @Override
-        public R run(WorkerRoster roster) {
-            roster.enter(term);
-            return command.run(roster);
+        public Integer run(WorkerRoster roster) {
+            return roster.runAwaited(() -> command.run(roster));
         }
     }
 
-    /** Repeats a command that may have run, if the roster {@linkplain WorkerRoster#remembers remembers} the commands of {@code firstTerm}. */
-    record Repeat(long term, long firstTerm, RosterCommand<?> command) implements WorkerCommand<Object> {
-        /** The answer if the command is not repeated. */
-        public static final String FORGOTTEN = "forgotten";
-
+    /** A query that has no answer until the roster {@linkplain WorkerRoster#isComparedIn is compared} in an epoch. */
+    record IfCompared<R>(long epoch, RosterQuery<R> query) implements RosterQuery<R> {
         @Override
-        public Object run(WorkerRoster roster) {
-            roster.enter(term);
-            return roster.remembers(firstTerm) ? command.run(roster) : FORGOTTEN;
+        public @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
+            return entry.getValue() instanceof WorkerRoster roster && roster.isComparedIn(epoch) ? run(roster) : null;
         }
-    }
 
-    /** See {@link WorkerRoster#retire}. */
-    record Retire(long term) implements WorkerCommand<Boolean> {
         @Override
-        public Boolean run(WorkerRoster roster) {
-            roster.retire(term);
-            return roster.isStale();
-        }
-    }
-
-    /** See {@link WorkerRoster#listRest}. */
-    record ListRest() implements WorkerCommand<Long> {
-        @Override
-        public Long run(WorkerRoster roster) {
-            return roster.listRest();
+        public R run(Roster roster) {
+            return query.run(roster);
         }
     }
 
@@ -74,6 +55,13 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.enlist(command, workers, now);
+        }
+
+        @Override
+        public Predicate<String> subjects() {
+            Set<String> names = new HashSet<>();
+            workers.forEach(worker -> names.add(worker.name()));
+            return names::contains;
         }
     }
 
@@ -104,6 +92,16 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
                             new Deadline(nextTurnAt, schedule, plannedAt),
                             now)
                     .ordinal();
+        }
+
+        @Override
+        public Predicate<String> subjects() {
+            return name::equals;
+        }
+
+        @Override
+        public boolean isConflict(Integer answer) {
+            return answer != WorkerRoster.Update.MADE.ordinal();
         }
     }
 
@@ -144,6 +142,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.steer(command, selection, steering, now);
+        }
+
+        @Override
+        public Predicate<String> subjects() {
+            return selection.selectsName();
         }
     }
 
@@ -198,7 +201,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
             Roster roster = entry.getValue();
-            if (roster == null || roster.isStale() || command.exchange().request() == null) {
+            if (roster == null || !roster.isLoaded() || command.exchange().request() == null) {
                 return command.process(entry);
             }
             Exchange.Answer given = ((WorkerRoster) roster).exchange(command.exchange(), watcher);

@@ -1,0 +1,122 @@
+package dev.dispatch.engine.registry.protocol;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ExecutorConfig;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceAware;
+import com.hazelcast.core.IExecutorService;
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.roster.Acknowledgment;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries acknowledgments from the owners of rosters to waiting callers. Best effort: a caller that gets none repeats its call. Thread-safe. */
+public final class Acknowledgments {
+
+    private static final String EXECUTOR = "acknowledgments";
+
+    static final CompactType<Message> TYPE = new CompactType<>(
+            "dispatch.acknowledgments",
+            new Message(List.of()),
+            in -> new Message(List.of(Objects.requireNonNull(in.readArrayOfCompact("all", Acknowledgment.class)))),
+            (out, message) -> out.writeArrayOfCompact("all", message.all.toArray(Acknowledgment[]::new)));
+
+    private static final Logger log = LoggerFactory.getLogger(Acknowledgments.class);
+
+    private final UUID process;
+    private final BiConsumer<UUID, List<Acknowledgment>> network;
+    private final AtomicLong lastTicket = new AtomicLong();
+    private final Map<Long, CompletableFuture<Acknowledgment>> expected = new ConcurrentHashMap<>();
+
+    /** {@code network} has {@link #receive} called in another process, and does not wait for that. */
+    public Acknowledgments(UUID process, BiConsumer<UUID, List<Acknowledgment>> network) {
+        this.process = process;
+        this.network = network;
+    }
+
+    public static void configure(Config config) {
+        config.addExecutorConfig(new ExecutorConfig(EXECUTOR, 1).setStatisticsEnabled(false));
+    }
+
+    /** Sends and receives through a member. */
+    public static Acknowledgments of(HazelcastInstance member, UUID process) {
+        IExecutorService executor = member.getExecutorService(EXECUTOR);
+        Acknowledgments acknowledgments = new Acknowledgments(process, (caller, all) -> {
+            String id = caller.toString();
+            try {
+                member.getCluster().getMembers().stream()
+                        .filter(other -> id.equals(other.getAttribute(MemberConfig.PROCESS)))
+                        .forEach(other -> executor.executeOnMember(new Message(all), other));
+            } catch (HazelcastException | IllegalStateException | RejectedExecutionException e) {
+                log.debug("Could not acknowledge calls; their callers repeat them", e);
+            }
+        });
+        member.getUserContext().put(EXECUTOR, acknowledgments);
+        return acknowledgments;
+    }
+
+    /** Returns a new ticket, whose acknowledgment completes the future. The caller must {@link #forget} the ticket. */
+    public long expect(CompletableFuture<Acknowledgment> acknowledgment) {
+        long ticket = lastTicket.incrementAndGet();
+        expected.put(ticket, acknowledgment);
+        return ticket;
+    }
+
+    public void forget(long ticket) {
+        expected.remove(ticket);
+    }
+
+    /** Sends one message to each instance with callers. */
+    public void send(Stream<Acknowledgment> all) {
+        all.collect(Collectors.groupingBy(Acknowledgment::caller)).forEach((caller, its) -> {
+            if (caller.equals(process)) {
+                receive(its);
+            } else {
+                network.accept(caller, its);
+            }
+        });
+    }
+
+    public void receive(List<Acknowledgment> all) {
+        for (Acknowledgment each : all) {
+            CompletableFuture<Acknowledgment> waiting = expected.get(each.ticket());
+            if (waiting != null) {
+                waiting.complete(each);
+            }
+        }
+    }
+
+    /** Runs at the instance of the callers. */
+    static final class Message implements Runnable, HazelcastInstanceAware {
+        private final List<Acknowledgment> all;
+        private @Nullable Acknowledgments receiver;
+
+        Message(List<Acknowledgment> all) {
+            this.all = all;
+        }
+
+        @Override
+        public void setHazelcastInstance(HazelcastInstance member) {
+            receiver = (Acknowledgments) member.getUserContext().get(EXECUTOR);
+        }
+
+        @Override
+        public void run() {
+            Objects.requireNonNull(receiver).receive(all);
+        }
+    }
+}

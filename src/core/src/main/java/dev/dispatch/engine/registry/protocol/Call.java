@@ -1,0 +1,131 @@
+package dev.dispatch.engine.registry.protocol;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceAware;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
+import java.util.Map.Entry;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only what has run. */
+public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware {
+
+    private static final long serialVersionUID = 1;
+
+    /**
+     * What the caller sends. A roster forgets commands at a load and after some time, so it could not deduplicate a copy that has missed either.
+     *
+     * @param load the {@linkplain SaveLog#load load} that the roster must come from
+     * @param deadline in the time of the cluster
+     * @param since see {@link Permit#since}
+     * @param caller the process that gets an {@link Acknowledgment} with the {@code ticket}
+     */
+    public record Request(
+            String kind,
+            RosterCommand<Integer> command,
+            Acknowledge acknowledge,
+            long load,
+            long deadline,
+            long since,
+            UUID caller,
+            long ticket) {}
+
+    /** What the owner has done with a copy. */
+    public enum Status {
+        /** Has not run: the owner may not act, or has yet to load or compare the roster. */
+        NOT_READY,
+        /** Has not run: the roster comes from another load. */
+        OTHER_LOAD,
+        /** Has not run: the deadline has passed, or the store is away and the caller insists on it. */
+        REFUSED,
+        /** Has run, and needs no save. */
+        REPLICATED,
+        /** Has run, and an acknowledgment follows the save. */
+        SAVING,
+        /** Has run, but the store is away. */
+        NOT_DURABLE
+    }
+
+    /**
+     * What the owner answers.
+     *
+     * @param answer of the command, if it has run
+     * @param load of the roster, if that is not the expected one
+     * @param reason of a refusal; else empty
+     */
+    public record Reply(Status status, int answer, long load, String reason) {}
+
+    private final transient Request request;
+    private transient volatile @Nullable Committer committer;
+    private transient volatile @Nullable RosterCommand<Integer> executed;
+
+    public Call(Request request) {
+        this.request = request;
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    @Override
+    public void setHazelcastInstance(HazelcastInstance member) {
+        committer = Committer.of(member);
+    }
+
+    @Override
+    public Reply process(Entry<Integer, @Nullable Roster> entry) {
+        Committer owner = committer;
+        if (owner == null
+                || !(entry.getValue() instanceof WorkerRoster roster)
+                || !isReady(roster, owner.instances().permit())) {
+            return new Reply(Status.NOT_READY, 0, 0, "");
+        }
+        if (roster.saves().load() != request.load()) {
+            return new Reply(Status.OTHER_LOAD, 0, roster.saves().load(), "");
+        }
+        if (owner.instances().clusterTime() > request.deadline()) {
+            return new Reply(Status.REFUSED, 0, 0, "The call has arrived too late");
+        }
+        if (request.acknowledge() == Acknowledge.MEMORY) {
+            return ran(Status.REPLICATED, execute(request.command(), roster));
+        }
+        String outage = owner.outage();
+        if (outage != null) {
+            return request.acknowledge() == Acknowledge.STORED
+                    ? new Reply(Status.REFUSED, 0, 0, outage)
+                    : ran(Status.NOT_DURABLE, execute(request.command(), roster));
+        }
+        int answer = execute(new WorkerCommand.Awaited(request.command()), roster);
+        if (request.command().isConflict(answer)) {
+            return ran(Status.REPLICATED, answer);
+        }
+        roster.saves().acknowledge(request.caller(), request.ticket(), request.command()::subjects);
+        owner.requestSave(request.kind(), entry.getKey());
+        return ran(Status.SAVING, answer);
+    }
+
+    /** Either the caller or the owner may be the first to know of a loss. */
+    private boolean isReady(WorkerRoster roster, Permit permit) {
+        return permit.isGranted() && roster.isComparedIn(Math.max(permit.since(), request.since()));
+    }
+
+    private int execute(RosterCommand<Integer> command, WorkerRoster roster) {
+        executed = command;
+        return command.run(roster);
+    }
+
+    private static Reply ran(Status status, int answer) {
+        return new Reply(status, answer, 0, "");
+    }
+
+    /** Hazelcast asks after {@link #process}. */
+    @Override
+    @SuppressWarnings("unchecked") // nobody reads the answer of a backup
+    public @Nullable EntryProcessor<Integer, Roster, Reply> getBackupProcessor() {
+        return (EntryProcessor<Integer, Roster, Reply>) (Object) executed;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.dispatch.engine.registry.protocol;
+
+import com.hazelcast.core.ReadOnly;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.roster.Checkpoint;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Rejection;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.SaveLog;
+import dev.dispatch.engine.roster.WorkerRoster;
+import java.util.List;
+import java.util.Map.Entry;
+import org.jspecify.annotations.Nullable;
+
+/** A step of a save. Unlike a {@link RosterCommand}, it also runs on a roster whose load the store has yet to confirm. */
+public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullable R> {
+
+    @Nullable
+    R run(WorkerRoster roster);
+
+    /** Answers null if the roster does not exist. */
+    @Override
+    default @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
+        return entry.getValue() instanceof WorkerRoster roster ? run(roster) : null;
+    }
+
+    record Summarize() implements SaveCommand<SaveLog.Summary>, ReadOnly {
+        @Override
+        public SaveLog.Summary run(WorkerRoster roster) {
+            return roster.summary();
+        }
+    }
+
+    /** Begins a save. The backups replay this command, so the answer has a mark that they have confirmed. */
+    record TakeCheckpoint(List<Rejection> rejections) implements SaveCommand<Checkpoint> {
+        @Override
+        public @Nullable Checkpoint run(WorkerRoster roster) {
+            roster.saves().reject(rejections);
+            return roster.checkpoint();
+        }
+
+        @Override
+        public EntryProcessor<Integer, Roster, @Nullable Checkpoint> getBackupProcessor() {
+            return new RecordCheckpoint(rejections);
+        }
+    }
+
+    /** A {@link TakeCheckpoint} at a backup, which needs the mark but not the workers. */
+    record RecordCheckpoint(List<Rejection> rejections) implements SaveCommand<Checkpoint> {
+        @Override
+        public @Nullable Checkpoint run(WorkerRoster roster) {
+            roster.saves().reject(rejections);
+            roster.saves().recordCheckpoint();
+            return null;
+        }
+    }
+
+    /** Answers the place of the {@link SaveLog.Comparison}; see {@link WorkerRoster#compare}. */
+    record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Integer> {
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.compare(known, found, epoch).ordinal();
+        }
+    }
+
+    /** See {@link WorkerRoster#listRest}. */
+    record ListRest() implements SaveCommand<Boolean> {
+        @Override
+        public Boolean run(WorkerRoster roster) {
+            roster.listRest();
+            return true;
+        }
+    }
+
+    /** See {@link SaveLog#requireFullSave}. */
+    record RequireFullSave() implements SaveCommand<Boolean> {
+        @Override
+        public Boolean run(WorkerRoster roster) {
+            roster.saves().requireFullSave();
+            return true;
+        }
+    }
+
+    /** See {@link SaveLog#retryRejected}. */
+    record RetryRejected() implements SaveCommand<Boolean> {
+        @Override
+        public Boolean run(WorkerRoster roster) {
+            roster.saves().retryRejected(roster);
+            return true;
+        }
+    }
+
+    /** Removes a roster, so that it is loaded again. A late copy of this command leaves a later load alone. */
+    record Unload(long load) implements EntryProcessor<Integer, Roster, Boolean> {
+        @Override
+        public Boolean process(Entry<Integer, @Nullable Roster> entry) {
+            if (entry.getValue() instanceof WorkerRoster roster
+                    && roster.saves().load() == load) {
+                roster.discard();
+                entry.setValue(null);
+            }
+            return true;
+        }
+    }
+}

@@ -1,0 +1,362 @@
+package dev.dispatch.engine.roster;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the store has of a {@link WorkerRoster}, and what it lacks. The log is replicated with the roster, so a new owner saves what the last one
+ * did not.
+ *
+ * <p>Each change moves the {@link Mark} of the roster. The store only ever gets the mark of a {@link Checkpoint}. So the marks of the open
+ * checkpoints are enough to tell whether this copy has passed through the mark that the store has.
+ */
+public final class SaveLog {
+
+    /** If so many ended workers are unsaved, the log forgets all names, and the next checkpoint is full. */
+    private static final int MAX_ENDS = 65_536;
+
+    /** Few enough that their rejection does not count as a failure of the whole store. */
+    private static final int MAX_RETRIED = 500;
+
+    private static final long NOT_COMPARED = -1;
+
+    /** How the store relates to this copy. */
+    public enum Comparison {
+        /** This copy has passed through the stored mark. */
+        PASSED,
+        /** The store has lost commits, so the next checkpoint is full. */
+        WENT_BACK,
+        /** The store has changes that this copy lacks, so the roster must be loaded. */
+        DIVERGED,
+        /** The roster was saved while the mark was read, so the mark tells nothing. */
+        OUTDATED
+    }
+
+    /**
+     * The last change of a worker. A living worker is saved in its present state.
+     *
+     * @param number of the mark after the change
+     * @param awaited the number of the last change whose caller waits for the store; 0 if there is none
+     * @param ended null if the worker lives
+     * @param rejection why the store refuses the worker; else empty
+     */
+    public record Change(
+            String name,
+            long number,
+            long awaited,
+            @Nullable WorkerSnapshot ended,
+            String rejection) {}
+
+    /**
+     * A summary for the loop that saves.
+     *
+     * @param end the number of the present mark
+     * @param comparedIn see {@link #isComparedIn}; negative until the store has the mark of the load
+     * @param unsaved how many workers the next checkpoint has
+     */
+    public record Summary(
+            long load, Mark stored, long end, long comparedIn, boolean needsSave, int unsaved, int rejected) {
+
+        public boolean isLoaded() {
+            return comparedIn != NOT_COMPARED;
+        }
+    }
+
+    /** A copy of the log, for another replica. */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    public record Snapshot(
+            long load,
+            Mark mark,
+            Mark stored,
+            List<Mark> checkpoints,
+            long comparedIn,
+            long required,
+            long fullFrom,
+            List<Change> unsaved,
+            List<Change> rejected,
+            List<Receipt> receipts,
+            long[] receiptNumbers) {}
+
+    private record Caller(UUID process, long ticket, long number, Supplier<Predicate<String>> names) {}
+
+    private final long load;
+    private Mark mark;
+    private Mark stored;
+
+    /** The marks after {@link #stored} that a save may have written. */
+    private final List<Mark> checkpoints = new ArrayList<>();
+
+    private long comparedIn = NOT_COMPARED;
+
+    /** The store needs a mark of at least this number. Frequent turns do not raise it. */
+    private long required;
+
+    /** Checkpoints are full until the store has a mark of this number. */
+    private long fullFrom;
+
+    private Map<String, Change> unsaved = new LinkedHashMap<>();
+    private final Map<String, Change> rejected = new LinkedHashMap<>();
+
+    /** The rows of the outbox that are applied but not deleted yet, each with the number of its change. */
+    private final Map<Receipt, Long> receipts = new LinkedHashMap<>();
+
+    /** Not replicated: a caller repeats its call at a new owner, so its answer and its acknowledgment come from the same copy. */
+    private final List<Caller> callers = new ArrayList<>();
+
+    /** The log of a roster that is read from the store at a mark. {@code load} is random, so no other copy passes through the next marks. */
+    SaveLog(Mark stored, long load) {
+        this.load = load;
+        this.stored = stored;
+        this.mark = stored.next(load);
+        this.required = mark.number();
+    }
+
+    SaveLog(Snapshot copy) {
+        load = copy.load();
+        mark = copy.mark();
+        stored = copy.stored();
+        checkpoints.addAll(copy.checkpoints());
+        comparedIn = copy.comparedIn();
+        required = copy.required();
+        fullFrom = copy.fullFrom();
+        copy.unsaved().forEach(change -> unsaved.put(change.name(), change));
+        copy.rejected().forEach(change -> rejected.put(change.name(), change));
+        for (int i = 0; i < copy.receiptNumbers().length; i++) {
+            receipts.put(copy.receipts().get(i), copy.receiptNumbers()[i]);
+        }
+    }
+
+    Snapshot snapshot() {
+        return new Snapshot(
+                load,
+                mark,
+                stored,
+                List.copyOf(checkpoints),
+                comparedIn,
+                required,
+                fullFrom,
+                List.copyOf(unsaved.values()),
+                List.copyOf(rejected.values()),
+                List.copyOf(receipts.keySet()),
+                receipts.values().stream().mapToLong(Long::longValue).toArray());
+    }
+
+    /** Identifies the load that this roster comes from. The roster knows no command from before it. */
+    public long load() {
+        return load;
+    }
+
+    /** The latest mark that the store is known to have. */
+    public Mark stored() {
+        return stored;
+    }
+
+    /** Whether this copy was found to have all that the store has, in this epoch of the member list or a later one. */
+    public boolean isComparedIn(long epoch) {
+        return comparedIn >= epoch;
+    }
+
+    Summary summary(int workers) {
+        return new Summary(
+                load,
+                stored,
+                mark.number(),
+                comparedIn,
+                needsSave(),
+                unsaved.size() + (isFull() ? workers : 0),
+                rejected.size());
+    }
+
+    private boolean needsSave() {
+        return stored.number() < required;
+    }
+
+    private boolean isFull() {
+        return stored.number() < fullFrom;
+    }
+
+    /** Moves the mark, for a change with this fingerprint. */
+    void advance(long change) {
+        mark = mark.next(change);
+    }
+
+    /** Asks for a save, even if no worker has changed. */
+    void requireSave() {
+        advance(0);
+        required = mark.number();
+    }
+
+    /** Has all living workers saved, and all other living rows ended. */
+    public void requireFullSave() {
+        requireSave();
+        fullFrom = mark.number();
+    }
+
+    /** Has a worker saved; {@code ended} is null if it lives. */
+    void list(String name, @Nullable WorkerSnapshot ended, boolean isAwaited) {
+        advance(name.hashCode());
+        required = mark.number();
+        Change before = unsaved.get(name);
+        long awaitedBefore = before == null ? 0 : before.awaited();
+        unsaved.put(name, new Change(name, required, isAwaited ? required : awaitedBefore, ended, ""));
+        rejected.remove(name);
+    }
+
+    /** Bounds the memory of a roster with so many living workers, such as in a long outage. */
+    void trim(int workers) {
+        if (unsaved.size() + rejected.size() > workers + MAX_ENDS) {
+            unsaved = new LinkedHashMap<>();
+            rejected.values().removeIf(change -> change.ended() != null);
+            requireFullSave();
+        }
+    }
+
+    /** Whether the store may lack a listed change of a worker. */
+    boolean isUnsaved(String name) {
+        return isFull() || unsaved.containsKey(name) || rejected.containsKey(name);
+    }
+
+    /** Whether a caller waits until the store has the state of a worker. */
+    boolean isAwaited(String name) {
+        Change change = unsaved.get(name);
+        return change != null && change.awaited() > stored.number();
+    }
+
+    boolean has(Receipt row) {
+        return receipts.containsKey(row);
+    }
+
+    /** Has a row of the outbox deleted by the next save. */
+    void add(Receipt row) {
+        advance(row.id());
+        required = mark.number();
+        receipts.put(row, required);
+    }
+
+    /** Has the next checkpoints acknowledge a call for these names, which has just run. Only the owner calls this method. */
+    public void acknowledge(UUID process, long ticket, Supplier<Predicate<String>> names) {
+        callers.add(new Caller(process, ticket, mark.number(), names));
+    }
+
+    /** Leaves workers out of checkpoints until they change or are {@linkplain #retryRejected retried}. */
+    public void reject(List<Rejection> rejections) {
+        for (Rejection rejection : rejections) {
+            Change change = unsaved.containsKey(rejection.name())
+                    ? unsaved.remove(rejection.name())
+                    : rejected.get(rejection.name());
+            advance(rejection.name().hashCode());
+            rejected.put(
+                    rejection.name(),
+                    new Change(
+                            rejection.name(),
+                            mark.number(),
+                            0,
+                            change == null ? null : change.ended(),
+                            rejection.reason()));
+        }
+    }
+
+    /** Lists the workers again that were rejected first, because somebody may have mended the store. */
+    public void retryRejected(Roster roster) {
+        for (Change change : rejected.values().stream().limit(MAX_RETRIED).toList()) {
+            list(change.name(), change.ended(), false);
+            if (rowOf(change.name(), roster) == null) {
+                requireFullSave(); // the store has refused to end a row that only it has
+            }
+        }
+    }
+
+    /** Notes that a save may write the present mark, if the store needs one. */
+    public void recordCheckpoint() {
+        if (needsSave()) {
+            advance(1); // so that two checkpoints never have the same mark
+            checkpoints.add(mark);
+        }
+    }
+
+    /** Null if the store needs nothing. */
+    @Nullable
+    Checkpoint checkpoint(Roster roster) {
+        if (!needsSave()) {
+            return null;
+        }
+        recordCheckpoint();
+        Stream<String> names = isFull()
+                ? Stream.concat(roster.names().stream(), unsaved.keySet().stream())
+                        .distinct()
+                : unsaved.keySet().stream();
+        List<WorkerSnapshot> workers = names.filter(name -> !rejected.containsKey(name))
+                .map(name -> rowOf(name, roster))
+                .filter(Objects::nonNull)
+                .toList();
+        return new Checkpoint(
+                stored,
+                mark,
+                workers,
+                isFull(),
+                isFull() ? List.copyOf(rejected.keySet()) : List.of(),
+                List.copyOf(receipts.keySet()),
+                callers.stream().map(this::acknowledgment).toList());
+    }
+
+    private @Nullable WorkerSnapshot rowOf(String name, Roster roster) {
+        Change change = unsaved.get(name);
+        return change != null && change.ended() != null ? change.ended() : roster.saved(name);
+    }
+
+    private Acknowledgment acknowledgment(Caller caller) {
+        String rejection = rejected.isEmpty()
+                ? ""
+                : rejected.keySet().stream()
+                        .filter(caller.names().get())
+                        .findFirst()
+                        .map(rejected::get)
+                        .map(change -> "%s (%s)".formatted(change.name(), change.rejection()))
+                        .orElse("");
+        return new Acknowledgment(caller.process(), caller.ticket(), rejection);
+    }
+
+    /** See {@link WorkerRoster#compare}. */
+    Comparison compare(Mark known, Mark found, long epoch) {
+        boolean isLoaded = comparedIn != NOT_COMPARED;
+        if (checkpoints.contains(found)) {
+            markSaved(found);
+            comparedIn = Math.max(comparedIn, epoch);
+            return Comparison.PASSED;
+        }
+        if (found.equals(stored)) {
+            comparedIn = isLoaded ? Math.max(comparedIn, epoch) : NOT_COMPARED;
+            return Comparison.PASSED;
+        }
+        if (!known.equals(stored)) {
+            return Comparison.OUTDATED;
+        }
+        if (!isLoaded || found.number() >= stored.number()) {
+            return Comparison.DIVERGED;
+        }
+        checkpoints.add(stored); // the lost commits may return, such as with the former primary
+        stored = found;
+        requireFullSave();
+        comparedIn = Math.max(comparedIn, epoch);
+        return Comparison.WENT_BACK;
+    }
+
+    private void markSaved(Mark saved) {
+        stored = saved;
+        checkpoints.removeIf(checkpoint -> checkpoint.number() <= saved.number());
+        receipts.values().removeIf(number -> number <= saved.number());
+        callers.removeIf(caller -> caller.number() < saved.number());
+        unsaved.values().removeIf(change -> change.number() <= saved.number());
+        if (unsaved.isEmpty()) {
+            unsaved = new LinkedHashMap<>(); // a map keeps its capacity
+        }
+    }
+}

@@ -1,0 +1,434 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
+import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.SaveLog.Comparison;
+import dev.dispatch.engine.roster.SaveLog.Summary;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Keeps the rosters of an application in line with the store, which is the truth. Each step commits the rosters that calls or turns wait for.
+ * About once a second, and after each change of the cluster, a step also reviews all rosters of this instance: it compares them with the store,
+ * loads the missing ones, and saves the results of turns.
+ */
+public final class CommitLoop extends StoreLoop implements Committer {
+
+    private static final long REVIEW_MILLIS = 800;
+    private static final long RETRY_MILLIS = 20;
+    private static final long STANDBY_MILLIS = 250;
+    private static final long MAX_BACKOFF_MILLIS = 1_000;
+
+    /** A store that has gone back refuses the next save. A roster at rest notices it after this time. */
+    private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Later steps of a stop do not extend it: each may commit the calls of others, and fail at its own rest. */
+    private static final int MAX_EXTENDING_STEPS = 50;
+
+    private static final Logger log = LoggerFactory.getLogger(CommitLoop.class);
+
+    private record Connection(Instances instances, RosterRequests requests, GroupCommit commits) {}
+
+    private final FencedTable table;
+    private final ErrorHandler failures;
+    private final OutageDetector outages;
+    private final Set<RosterId> requested = ConcurrentHashMap.newKeySet();
+
+    /** The rosters whose rows the store has lost, until they know it. */
+    private final Set<RosterId> lost = new TreeSet<>();
+
+    private volatile @Nullable Connection connection;
+    private volatile @Nullable OutboxRelay outbox;
+    private final AtomicBoolean isRelayRequested = new AtomicBoolean();
+    private final AtomicBoolean hasClusterChanged = new AtomicBoolean();
+
+    /** The rosters that this instance owned at this {@code nanoTime} are loaded. */
+    private volatile long loadedAsOf;
+
+    private long reviewAt;
+    private long compareAt;
+    private long loads;
+    private int lastSteps;
+
+    /** The number of the mark that each roster had at the stop; null before. Other instances may add changes without end. */
+    private @Nullable Map<RosterId, Long> rest;
+
+    public CommitLoop(
+            FencedTable table,
+            Acknowledge acknowledge,
+            StoreStatus status,
+            ErrorHandler failures,
+            InstantSource clock,
+            LongSupplier nanoTime) {
+        super(table, status, failures, clock, nanoTime);
+        this.table = table;
+        this.failures = failures;
+        this.outages = new OutageDetector(acknowledge, nanoTime);
+        status.watch(outages);
+        loadedAsOf = reviewAt = compareAt = nanoTime.getAsLong();
+    }
+
+    /** Must be called before the first step. */
+    public void connect(Instances instances, Acknowledgments acknowledgments) {
+        RosterRequests requests = new RosterRequests(rosters, instances, outages, failures, nanoTime);
+        loads = instances.process().getLeastSignificantBits(); // far from those of other processes
+        connection =
+                new Connection(instances, requests, new GroupCommit(this, table, requests, instances, acknowledgments));
+    }
+
+    /** Has the loop apply the rows of the outbox. */
+    public void relay(OutboxRelay relay) {
+        outbox = relay;
+    }
+
+    /** Has the rosters reviewed, because they may have moved, or the permit has changed. Any thread may call it. */
+    public void noticeChange() {
+        hasClusterChanged.set(true);
+        hurry();
+    }
+
+    @Override
+    public Instances instances() {
+        return Objects.requireNonNull(connection).instances();
+    }
+
+    private RosterRequests requests() {
+        return Objects.requireNonNull(connection).requests();
+    }
+
+    private GroupCommit commits() {
+        return Objects.requireNonNull(connection).commits();
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return outages.outage();
+    }
+
+    @Override
+    public void requestSave(String kind, int roster) {
+        if (requested.add(new RosterId(kind, roster))) {
+            hurry();
+        }
+    }
+
+    @Override
+    public void requestRelay() {
+        isRelayRequested.set(true);
+        hurry();
+    }
+
+    /**
+     * Blocks until the rosters that this instance owns are loaded. Returns earlier if the store fails, stops, or makes no progress for 30 s, or
+     * if this thread is interrupted.
+     */
+    void awaitLoaded() {
+        long start = nanoTime.getAsLong();
+        noticeChange();
+        while (loadedAsOf - start < 0
+                && !rosters.own().isEmpty()
+                && !isStopping()
+                && !instances().permit().isDenied()
+                && status.isProgressing(nanoTime.getAsLong())
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+        }
+    }
+
+    @Override
+    public long step(boolean isLast) {
+        requests().reset();
+        try {
+            return super.step(isLast);
+        } finally {
+            outages.endWait();
+        }
+    }
+
+    @Override
+    long backOff(StoreException failure, long last) {
+        outages.failed(String.valueOf(failure.getMessage()));
+        return last == 0 ? RETRY_MILLIS : Math.min(MAX_BACKOFF_MILLIS, last + MIN_BACKOFF_MILLIS);
+    }
+
+    /** A roster does not list frequent turns, so it may have some although nothing counts as unsaved. */
+    @Override
+    boolean mayStopUnsaved() {
+        return false;
+    }
+
+    @Override
+    long loadAndSave(boolean isLast) {
+        if (isSuspect()) {
+            reviewAt = compareAt = nanoTime.getAsLong();
+        }
+        Permit permit = instances().permit();
+        if (!permit.isGranted()) {
+            return standBy(isLast && permit.isDenied());
+        }
+        if (isLast) {
+            return saveRest(permit) ? DONE : RETRY_MILLIS;
+        }
+        boolean reviews = hasClusterChanged.getAndSet(false) || nanoTime.getAsLong() - reviewAt >= 0;
+        if (reviews) {
+            review(permit);
+        }
+        saveRequested(permit);
+        OutboxRelay relay = outbox;
+        if (relay != null && (isRelayRequested.getAndSet(false) || (reviews && relay.isDue()))) {
+            relay(relay, permit);
+        }
+        if (requests().lacksAnswer()) {
+            reviewWithin(RETRY_MILLIS);
+        }
+        outages.succeeded();
+        status.succeeded();
+        recordProgress();
+        return Math.max(0, TimeUnit.NANOSECONDS.toMillis(reviewAt - nanoTime.getAsLong()) + 1);
+    }
+
+    private void reviewWithin(long millis) {
+        long latest = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(millis);
+        reviewAt = latest - reviewAt < 0 ? latest : reviewAt;
+    }
+
+    /** Only reports what is unsaved, and keeps the tables, because the member list is in one of them. */
+    private long standBy(boolean mayStop) {
+        reviewWithin(0);
+        if (isCheckDue()) {
+            Set<RosterId> own = rosters.own();
+            status.report(requests().summarize(own), nanoTime.getAsLong());
+            if (mayStop && status.unsaved() == 0) {
+                return DONE;
+            }
+            var unused = check(own, Set.of());
+        }
+        return STANDBY_MILLIS;
+    }
+
+    private void review(Permit permit) {
+        long start = nanoTime.getAsLong();
+        reviewAt = start + TimeUnit.MILLISECONDS.toNanos(REVIEW_MILLIS);
+        Set<RosterId> own = rosters.own();
+        Map<RosterId, Summary> summaries = requests().summarize(own);
+        if (requests().lacksAnswer()) {
+            return;
+        }
+        status.report(summaries, start);
+        if (isCheckDue()) {
+            checkRows(summaries);
+        }
+        compare(summaries, permit);
+        Set<RosterId> missing = new TreeSet<>(own);
+        missing.removeAll(summaries.keySet());
+        load(missing, permit);
+        if (select(summaries, Summary::isLoaded).containsAll(own)) {
+            loadedAsOf = start;
+        } else {
+            reviewWithin(RETRY_MILLIS);
+        }
+        saveInBatches(summaries, permit);
+        retryRejected(commits().dueForRetry(summaries), permit);
+    }
+
+    /** Has all rosters of this instance saved whole if the store has lost rows. */
+    private void checkRows(Map<RosterId, Summary> own) {
+        Set<RosterId> loaded = select(own, Summary::isLoaded);
+        lost.addAll(check(rosters.own(), loaded).rosters());
+        if (!lost.isEmpty()) {
+            compareAt = nanoTime.getAsLong();
+            reviewWithin(0);
+            lost.retainAll(loaded);
+            lost.removeAll(requests()
+                    .submit(lost, id -> new SaveCommand.RequireFullSave())
+                    .keySet());
+        }
+    }
+
+    /** Shows rosters their stored marks, and unloads those that have not passed through them. */
+    private void compare(Map<RosterId, Summary> summaries, Permit permit) {
+        boolean isDue = nanoTime.getAsLong() - compareAt >= 0
+                || !select(summaries, roster -> roster.comparedIn() < permit.epoch())
+                        .isEmpty();
+        if (!isDue) {
+            return;
+        }
+        Map<RosterId, Mark> marks = table.marks(summaries.keySet());
+        compareAt = nanoTime.getAsLong() + COMPARE_NANOS;
+        Map<RosterId, SaveCommand.Compare> commands = new TreeMap<>();
+        summaries.forEach((id, roster) -> {
+            Mark found = Objects.requireNonNull(marks.get(id));
+            if (!found.equals(roster.stored()) || roster.comparedIn() < permit.epoch()) {
+                commands.put(id, new SaveCommand.Compare(roster.stored(), found, permit.epoch()));
+            }
+        });
+        Map<RosterId, Integer> answers =
+                requests().submit(commands.keySet(), id -> Objects.requireNonNull(commands.get(id)));
+        if (answers.containsValue(Comparison.WENT_BACK.ordinal())) {
+            log.warn("{} has gone back in time; replacing its workers by those in memory", table.database().place);
+        }
+        Set<RosterId> diverged = select(answers, answer -> answer == Comparison.DIVERGED.ordinal());
+        if (diverged.stream().map(summaries::get).anyMatch(Summary::isLoaded)) {
+            log.warn(
+                    "{} has changes that this instance has missed; loading these workers again",
+                    table.database().place);
+        }
+        var unused = requests()
+                .submit(
+                        diverged,
+                        id -> new SaveCommand.Unload(
+                                Objects.requireNonNull(summaries.get(id)).load()));
+        if (answers.values().stream().anyMatch(answer -> answer != Comparison.PASSED.ordinal())) {
+            reviewWithin(0);
+        }
+    }
+
+    /** Reads rosters, and saves their fresh marks. That save fails if another one has come in between, and fences all earlier copies. */
+    private void load(Set<RosterId> ids, Permit permit) {
+        if (ids.isEmpty()) {
+            return;
+        }
+        Map<RosterId, WorkerRoster> empty = new TreeMap<>();
+        new TreeMap<>(table.marks(ids)).forEach((id, mark) -> empty.put(id, WorkerRoster.stored(mark, ++loads)));
+        try {
+            table.fill(empty, clock.millis(), filled -> {
+                if (isStopping() || !instances().permit().isGrantedSince(permit.since())) {
+                    throw new CancellationException();
+                }
+                recordProgress();
+                filled.forEach(lostRows::loaded);
+                // A kind may have left the cluster meanwhile
+                List<RosterId> served = filled.keySet().stream()
+                        .filter(id -> rosters.of(id.kind()).isServed())
+                        .toList();
+                requested.addAll(requests()
+                        .submit(served, id -> new RosterCommand.LoadRoster(Objects.requireNonNull(filled.get(id))))
+                        .keySet());
+                saveRequested(permit);
+            });
+        } catch (CancellationException e) {
+            log.debug("Stopped loading", e);
+        }
+    }
+
+    /** Calls wait for one batch at most. */
+    private void saveInBatches(Map<RosterId, Summary> summaries, Permit permit) {
+        Map<RosterId, Long> rows = new TreeMap<>();
+        summaries.forEach((id, roster) -> {
+            if (roster.needsSave()) {
+                rows.put(id, (long) roster.unsaved());
+            }
+        });
+        for (List<RosterId> batch : KindRosters.batches(rows, table.batchSize())) {
+            requested.addAll(batch);
+            if (!saveRequested(permit)) {
+                return;
+            }
+        }
+    }
+
+    /** One roster after the other, or the store would reject so many rows at once that it counts as failed. */
+    private void retryRejected(Collection<RosterId> ids, Permit permit) {
+        for (RosterId id : ids) {
+            requested.addAll(requests()
+                    .submit(List.of(id), any -> new SaveCommand.RetryRejected())
+                    .keySet());
+            if (!saveRequested(permit)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns false if the save was refused. */
+    private boolean saveRequested(Permit permit) {
+        Set<RosterId> ids = new TreeSet<>(requested);
+        requested.removeAll(ids);
+        ids.removeIf(id -> !rosters.kinds.containsKey(id.kind())); // the review saves a new kind, once it is served
+        if (!commits().save(ids, permit)) {
+            compareAt = nanoTime.getAsLong();
+            reviewWithin(RETRY_MILLIS);
+            return false;
+        }
+        if (!ids.isEmpty() && !requests().lacksAnswer() && lastSteps <= MAX_EXTENDING_STEPS) {
+            extendStop();
+        }
+        return true;
+    }
+
+    private void relay(OutboxRelay relay, Permit permit) {
+        Map<RosterId, Mark> compared = new TreeMap<>();
+        requests().summarize(rosters.own()).forEach((id, roster) -> {
+            if (roster.comparedIn() >= permit.since()) {
+                compared.put(id, roster.stored());
+            }
+        });
+        reviewWithin(relay.apply(compared, requests()));
+    }
+
+    /**
+     * Returns whether the store has all that the rosters had at the stop. That includes the rosters of other instances: this one may have changed
+     * them after the last save of an owner that stops at the same time.
+     */
+    private boolean saveRest(Permit permit) {
+        lastSteps++;
+        Map<RosterId, Summary> own = requests().summarize(rosters.own());
+        status.report(own, nanoTime.getAsLong());
+        checkRows(own);
+        if (rest == null) {
+            compare(own, permit);
+            retryRejected(select(own, roster -> roster.rejected() > 0), permit);
+            var unused = requests().submit(own.keySet(), id -> new SaveCommand.ListRest());
+        }
+        Map<RosterId, Summary> behind = requests().summarize(rest == null ? rosters.all() : rest.keySet());
+        if (requests().lacksAnswer()) {
+            return false;
+        }
+        Map<RosterId, Long> ends = rest != null
+                ? rest
+                : behind.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, roster -> roster.getValue().end()));
+        rest = ends;
+        behind.values().removeIf(roster -> !roster.isLoaded() || !roster.needsSave());
+        behind.entrySet()
+                .removeIf(roster -> roster.getValue().stored().number() >= ends.getOrDefault(roster.getKey(), 0L));
+        if (behind.isEmpty()) {
+            return true;
+        }
+        compare(behind, permit);
+        saveInBatches(behind, permit);
+        return false;
+    }
+
+    static <V> Set<RosterId> select(Map<RosterId, V> all, Predicate<V> condition) {
+        return all.entrySet().stream()
+                .filter(each -> condition.test(each.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}
