@@ -4,26 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.member.HostName;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.store.InstanceTable.Voters;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -52,6 +44,9 @@ import tools.jackson.databind.json.JsonMapper;
 @ExtendWith(OutputCaptureExtension.class)
 class OneClusterTests {
     private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
+
+    /** An instance with TLS cannot talk to one without, as if it were on another network. */
+    private static final String APART = "--dispatch.cluster.tls=true";
 
     private final List<ConfigurableApplicationContext> contexts = new CopyOnWriteArrayList<>();
     private final Path folder;
@@ -94,19 +89,19 @@ class OneClusterTests {
         };
     }
 
-    private static String voters(String url) {
+    private static String listed(String url) {
         return String.valueOf(new JdbcTemplate(TestDatabase.connect(url))
                 .queryForObject("SELECT max(voters) FROM dispatch_cluster", String.class));
     }
 
     @ParameterizedTest
     @EnumSource
-    void instanceThatMissesTheOtherIsNotReadyUntilThatStops(TestDatabase database, CapturedOutput output) {
+    void instanceThatCannotReachTheOtherIsNotReadyUntilThatStops(TestDatabase database, CapturedOutput output) {
         String url = database.create(folder);
         ConfigurableApplicationContext first = start(url);
         workers(first).enlist("Ada", ASLEEP);
 
-        CompletableFuture<ConfigurableApplicationContext> second = startBeside(url);
+        CompletableFuture<ConfigurableApplicationContext> second = startBeside(url, APART);
         await().until(() -> output.getAll().contains("Set dispatch.cluster.discovery=database at all instances"));
         workers(first).update("Ada", item -> new Item("asleep", 0, 7, 0));
         assertThat(second).isNotDone();
@@ -126,6 +121,7 @@ class OneClusterTests {
                 () -> application(url)
                         .web(WebApplicationType.SERVLET)
                         .run(
+                                APART,
                                 "--server.port=" + port,
                                 "--spring.security.user.password=secret",
                                 "--spring.security.user.roles=DISPATCH",
@@ -197,57 +193,70 @@ class OneClusterTests {
     }
 
     @Test
-    void joinAddsAVoterAndStopRemovesItWithItsRow() {
+    void joinListsAnInstanceAndStopRemovesItWithItsRow() {
         String url = TestDatabase.POSTGRESQL.create(folder);
         int port = FreePorts.first();
         ConfigurableApplicationContext first = start(url, at(port));
         ConfigurableApplicationContext second = start(url, at(FreePorts.first(), port));
-        await().until(() -> voters(url).split(" ").length == 2);
-        String both = voters(url);
+        await().until(() -> listed(url).split(" ").length == 2);
+        String both = listed(url);
 
         // As if a replica that was behind had taken over
         JdbcTemplate sql = new JdbcTemplate(TestDatabase.connect(url));
         sql.execute("DELETE FROM dispatch_cluster; DELETE FROM dispatch_instances");
-        await().until(() -> voters(url).equals(both));
+        await().until(() -> listed(url).equals(both));
         first.close();
 
-        await().until(() -> voters(url).split(" ").length == 1);
+        await().until(() -> listed(url).split(" ").length == 1);
         assertThat(sql.queryForList("SELECT process FROM dispatch_instances", String.class))
-                .containsExactly(voters(url));
+                .containsExactly(listed(url));
         assertThat(workers(second).enlist("Ada", ASLEEP)).isTrue();
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void saveOfAnEarlierEpochChangesNothing(TestDatabase database) {
-        WorkerTable table =
-                new WorkerTable(new ApplicationDatabase(TestDatabase.connect(database.create(folder))), "shop");
-        InstanceTable instances = new InstanceTable(table);
-        instances.register("shop", 0, "00");
-        instances.compareAndSet("shop", 0, new Voters(1, Set.of(UUID.randomUUID())));
-        table.obey(() -> new Mandate(Mandate.State.GRANTED, 5, 5, 1, ""));
-        table.acquire();
-        RosterId roster = new RosterId("items", 0);
-        Consumer<String> save = name -> table.save(Map.of(
-                roster,
-                List.of(new WorkerSnapshot(
-                        name,
-                        new WorkerEntry(new byte[] {'1'}, WorkerEntry.Deadline.planned(1, 1), 1),
-                        1,
-                        0,
-                        1,
-                        0,
-                        null))));
+    @Test
+    void instanceThatDiscoversNobodyJoinsTheListedOne() {
+        String url = TestDatabase.SQLITE.create(folder);
+        ConfigurableApplicationContext first = start(url);
+        workers(first).enlist("Ada", ASLEEP);
 
-        save.accept("Ada");
-        instances.compareAndSet("shop", 1, new Voters(2, Set.of(UUID.randomUUID())));
-        instances.compareAndSet("shop", 1, new Voters(1, Set.of())); // loses
+        assertThat(workers(start(url)).enlist("Ada", ASLEEP)).isFalse();
+        assertThat(listed(url).split(" ")).hasSize(2);
+    }
 
-        assertThatThrownBy(() -> save.accept("Bob")).isInstanceOf(StoreException.Superseded.class);
-        assertThat(table.find(roster, "Ada").map(row -> WorkerEntry.of(row).term()))
-                .as("the term of the save")
-                .contains(5L);
-        assertThat(table.find(roster, "Bob")).isEmpty();
+    @Test
+    void evictedInstanceLoadsItsWorkersAgain(CapturedOutput output) {
+        String url = TestDatabase.POSTGRESQL.create(folder);
+        Workers<Item> workers = workers(start(url, "--dispatch.store.acknowledge=stored"));
+        workers.enlist("Ada", ASLEEP);
+        workers.enlist("Bob", ASLEEP);
+
+        // As if another side had taken over, changed a worker, and stopped
+        new JdbcTemplate(TestDatabase.connect(url))
+                .execute(
+                        "UPDATE dispatch_cluster SET epoch = epoch + 1, voters = ' '; DELETE FROM dispatch_workers WHERE name = 'Bob'");
+
+        await().until(() -> output.getAll().contains("This instance takes turns and changes again"));
+        await().ignoreExceptions()
+                .until(() ->
+                        workers.find("Ada").isPresent() && workers.find("Bob").isEmpty());
+        assertThat(output).containsOnlyOnce("the other instances went on without it");
+    }
+
+    @Test
+    void instancesThatStopTogetherSaveTheirRestAndLeaveNoRow() {
+        String url = TestDatabase.POSTGRESQL.create(folder);
+        IntStream.range(0, 3).forEach(each -> start(url, "--dispatch.store.acknowledge=memory"));
+        IntStream.range(0, 100).forEach(each -> workers(contexts.get(each % 3)).enlist("item-" + each, ASLEEP));
+
+        contexts.stream()
+                .map(context -> CompletableFuture.runAsync(context::close, new SimpleAsyncTaskExecutor()))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        JdbcTemplate sql = new JdbcTemplate(TestDatabase.connect(url));
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers")).hasSize(100);
+        assertThat(sql.queryForList("SELECT process FROM dispatch_instances UNION SELECT process FROM dispatch_views"))
+                .isEmpty();
     }
 
     @ParameterizedTest
