@@ -24,12 +24,6 @@ import org.slf4j.LoggerFactory;
  * its last freeze. After the loss of a member, only a new epoch opens it again. Thread-safe, and never blocks.
  */
 public final class ListGate implements Gate {
-    /** How long calls wait at a closed gate before they are refused. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-
-    /** The same if this side is about to get the list. The locks of a frozen instance can delay that by three seconds. */
-    private static final Duration LONG_PATIENCE = Duration.ofSeconds(5);
-
     /** After such a freeze, a new instance may have taken this one for dead. A shorter one and a heartbeat fit into a watch. */
     private static final Duration LONG_FREEZE = FailureDetector.WATCH.minusMillis(2_500);
 
@@ -46,6 +40,7 @@ public final class ListGate implements Gate {
     private final LongSupplier nanoTime;
     private final Runnable beatNow;
     private final ExpectedMembers expected = new ExpectedMembers();
+    private final DenialTimer timer = new DenialTimer();
     private final PingRounds pings = new PingRounds(this::pingAll);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -60,13 +55,10 @@ public final class ListGate implements Gate {
     /** The end of the last freeze, or the start. */
     private long wokeAt;
 
-    private long waitingSince;
-
     /** See {@link Permit#since}; 0 from a loss until the gate opens. */
     private long since;
 
     private boolean hasLoss;
-    private boolean hadHalf;
     private boolean isEvicted;
     private boolean isRejoining;
     private boolean hasActed;
@@ -94,7 +86,8 @@ public final class ListGate implements Gate {
         Duration unnoticed =
                 failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
         this.freeze = Collections.min(List.of(unnoticed, LONG_FREEZE));
-        wokeAt = waitingSince = nanoTime.getAsLong();
+        wokeAt = nanoTime.getAsLong();
+        timer.restart(wokeAt);
         decision = new Decision(Permit.PENDING, Map.of(), wokeAt + freeze.toNanos());
     }
 
@@ -159,7 +152,7 @@ public final class ListGate implements Gate {
             isRejoining = false;
             if (isEvicted && hasDroppedData) {
                 isEvicted = false;
-                waitingSince = nanoTime.getAsLong();
+                timer.restart(nanoTime.getAsLong());
             }
         });
         beatNow.run();
@@ -209,11 +202,12 @@ public final class ListGate implements Gate {
     /** Has the list read at once after a freeze or a change of the view. */
     private void noticeEvents(Map<UUID, Peer> view, long now) {
         if (now - decision.expiresAt() > 0) {
-            wokeAt = waitingSince = now;
+            wokeAt = now;
+            timer.restart(now);
             beatNow.run();
         }
         if (!view.keySet().equals(decision.view().keySet()) && !isRejoining) {
-            waitingSince = now;
+            timer.restart(now);
             beatNow.run();
         }
     }
@@ -247,15 +241,10 @@ public final class ListGate implements Gate {
         }
         Side side = snapshot == null ? null : new Side(snapshot, view, expected.lite());
         boolean isFresh = snapshot != null && now - snapshot.readAt() < Heartbeat.MAX_GAP.toNanos();
-        boolean hasHalf = side != null
-                && isFresh
-                && side.hasHalf()
-                && side.snapshot().rivals().isEmpty();
-        if (before.isGranted() || (hasHalf && !hadHalf)) {
-            waitingSince = now;
+        if (before.isGranted()) {
+            timer.restart(now);
         }
-        hadHalf = hasHalf;
-        if (now - waitingSince < (hasHalf ? LONG_PATIENCE : PATIENCE).toNanos() || (isRejoining && before.isDenied())) {
+        if (!timer.hasExpired(isFresh ? side : null, now) || (isRejoining && before.isDenied())) {
             return before.isDenied() ? before : Permit.PENDING;
         }
         return deny(before, side != null && isFresh ? denials.explain(side, hasActed) : Denials.withoutDatabase(side));

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,9 +59,11 @@ public final class ListUpdater {
     public long step() {
         Optional<Snapshot> read = heartbeat.beat(Side.processes(member.view()));
         read.ifPresent(gate::accept);
+        // In this order, so that the standstill counts from each loss that the side shows
+        Side side = read.flatMap(gate::side).orElse(null);
         noticeChanges(read.map(Snapshot::list).orElse(list));
         try {
-            if (read.isPresent() && update(read.get())) {
+            if (read.isPresent() && update(read.get(), side)) {
                 return 0;
             }
         } catch (StoreException e) {
@@ -88,12 +91,11 @@ public final class ListUpdater {
         hadLoss = hasLoss;
     }
 
-    /** Returns whether it has tried to write a list. */
-    private boolean update(Snapshot read) {
+    /** Returns whether it has tried to write a list. {@code side} is null during a rejoin. */
+    private boolean update(Snapshot read, @Nullable Side side) {
         if (!read.list().equals(gate.list())) {
             return restore(read, gate.list());
         }
-        Side side = gate.side(read).orElse(null);
         if (side == null || rejoiner.rejoinIfNeeded(side) || !needsNewList(side)) {
             report(read, Map.of());
             return false;
