@@ -230,3 +230,22 @@ tests:
               summary: The store of shop does not keep up; changes of workers are lost if all instances stop
       - alertname: WorkersNotStored
         eval_time: 4m
+
+  - name: one instance of an application loses its store for a moment, and later for longer
+    interval: 10s
+    input_series:
+      - series: dispatch_store_durable{job="shop", instance="a"}
+        values: 1x5 0 1x4 0x10 1x10
+      - series: dispatch_store_durable{job="shop", instance="b"}
+        values: 1x33
+    alert_rule_test:
+      - alertname: CallsNotDurable
+        eval_time: 1m
+      - alertname: CallsNotDurable
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: shop}
+            exp_annotations:
+              summary: The store of shop is away; calls return from memory, or are refused
+      - alertname: CallsNotDurable
+        eval_time: 5m

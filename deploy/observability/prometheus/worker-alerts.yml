@@ -18,3 +18,9 @@ groups:
         expr: min by (job) (dispatch_store_safe and on (job, instance) dispatch_workers_running) == 0 # the gauge has already waited 30 s
         annotations:
           summary: "The store of {{ $labels.job }} does not keep up; changes of workers are lost if all instances stop"
+
+      - alert: CallsNotDurable
+        expr: min by (job) (dispatch_store_durable) == 0
+        for: 10s
+        annotations:
+          summary: "The store of {{ $labels.job }} is away; calls return from memory, or are refused"

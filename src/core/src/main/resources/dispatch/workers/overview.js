@@ -21,6 +21,14 @@ export function showKinds(kinds) {
   });
 }
 
+/** On each page: why this instance may not act, and which instances cannot use the store. */
+export function showWarnings({ centers, warning }) {
+  write($("#alone"), warning ?? "", "warning");
+  const outages = new Set(centers.map(({ store }) => store?.outage).filter(Boolean));
+  const names = (outage) => centers.filter(({ store }) => store?.outage === outage).map(({ city }) => city).join(", ");
+  write($("#store-away"), [...outages].map((outage) => `${names(outage)}: ${outage}`).join("\n"), "failure");
+}
+
 export function showInstances({ centers, others, store }, refresh) {
   $("#instances").hidden = false;
   write($("#store"), store ? `Store: ${store}` : "No store: the workers end with the last instance.");
@@ -36,7 +44,7 @@ export function showInstances({ centers, others, store }, refresh) {
     cell(".condition", ...condition(instance));
     cell(".version", version ?? "–", null, dispatchVersion && `Dispatch ${dispatchVersion}`);
     cell(".store", ...saving(instance.store));
-    cell(".mandate", ...(mayAct === null ? ["Unknown"] : mayAct ? ["Yes", "success"] : ["No", "failure", trouble]));
+    cell(".may-act", ...(mayAct === null ? ["Unknown"] : mayAct ? ["Yes", "success"] : ["No", "failure", trouble]));
     $("meter", row).hidden = !id;
     $("meter", row).value = share ?? 0;
     write($(".share span", row), id ? `${Math.round(share * 100)}%` : "–");
@@ -62,8 +70,9 @@ function condition({ id, state, answers, startedAt, seenAt }) {
 
 function saving(store) {
   if (!store) return ["–"];
-  const { safe, unsaved, lagMillis, rejected, failure } = store;
+  const { safe, unsaved, lagMillis, rejected, failure, outage } = store;
   const lag = unsaved ? `${number(unsaved)} unsaved, lag ${duration(lagMillis)}` : "no lag";
   const note = [lag, rejected && `${count(rejected, "worker")} rejected`, failure].filter(Boolean).join("; ");
+  if (outage) return ["Away", "failure", note];
   return !safe ? ["Not safe", "failure", note] : failure ? ["Retrying", "warning", note] : ["Safe", "success", note];
 }

@@ -2,7 +2,7 @@
 import { base, get, kindUrl } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { kindPage } from "./kind.js";
-import { showInstances, showKinds } from "./overview.js";
+import { showInstances, showKinds, showWarnings } from "./overview.js";
 import { number } from "./texts.js";
 import { showWaiting } from "./waiting.js";
 import { workerPage } from "./worker.js";
@@ -11,7 +11,7 @@ const REFRESH_MILLIS = 2_000;
 const MAX_REFRESH_MILLIS = 30_000;
 /** A refresh searches all workers of a kind. The pause after it is so many times as long, to leave processor time for turns. */
 const PAUSE_FACTOR = 10;
-/** Beyond the first page, only the warning of the instances is shown. */
+/** Beyond the first page, only the warnings of the instances are shown. */
 const WARNING_MILLIS = 10_000;
 
 const [kindName, nameInPath] = location.pathname.slice(base.pathname.length).split("/").slice(1).map(decodeURIComponent);
@@ -24,7 +24,7 @@ let latest = 0;
 async function load() {
   // First: without an active instance, the other calls fail
   const instances = await get("centers", kindName ? WARNING_MILLIS : 0);
-  write($("#alone"), instances.warning ?? "", "warning");
+  showWarnings(instances);
   if (!kindName) showInstances(instances, refresh);
   const find = () => kinds?.find((each) => each.name === kindName);
   const wasMissing = kinds && kindName && !find();

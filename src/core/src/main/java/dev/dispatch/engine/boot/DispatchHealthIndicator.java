@@ -2,13 +2,13 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.observation.StoreHealth;
+import dev.dispatch.engine.store.StoreStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
@@ -63,8 +63,7 @@ final class DispatchHealthIndicator
         };
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("cluster", part.apply(cluster(engine.instances())));
-        engine.storeStatus()
-                .ifPresent(store -> details.put("store", part.apply(StoreHealth.of(store, new Health.Builder()))));
+        engine.storeStatus().ifPresent(store -> details.put("store", part.apply(store(store))));
         Map<String, Object> kinds = new LinkedHashMap<>();
         engine.kinds().forEach((name, kind) -> kinds.put(name, part.apply(kind(kind.lateness()))));
         details.put("kinds", kinds);
@@ -74,12 +73,21 @@ final class DispatchHealthIndicator
     }
 
     private Health cluster(Instances instances) {
-        String trouble = Optional.ofNullable(instances.trouble()).orElseGet(engine.alone()::warning);
+        String trouble = engine.overview().warning();
         return status(trouble == null)
                 .withDetail("instance", instances.self().city())
                 .withDetail("state", instances.self().state().name())
                 .withDetail("instances", instances.present().size())
                 .withDetail("trouble", Objects.requireNonNullElse(trouble, "none"))
+                .build();
+    }
+
+    private static Health store(StoreStatus store) {
+        Health health = StoreHealth.of(store, new Health.Builder());
+        String outage = store.outage();
+        return Health.status(outage == null ? health.getStatus() : StoreHealth.AT_RISK)
+                .withDetails(health.getDetails())
+                .withDetail("outage", Objects.requireNonNullElse(outage, "none"))
                 .build();
     }
 

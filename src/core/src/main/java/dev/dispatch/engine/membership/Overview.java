@@ -90,14 +90,16 @@ public final class Overview {
             long unsaved,
             long lagMillis,
             int rejected,
-            @Nullable String failure) {
+            @Nullable String failure,
+            @Nullable String outage) {
         static Lag of(StoreStatus status) {
             return new Lag(
                     status.isSafe(),
                     status.unsaved(),
                     status.oldestUnsaved().toMillis(),
                     status.rejected(),
-                    status.failure());
+                    status.failure(),
+                    status.outage());
         }
     }
 
@@ -164,7 +166,7 @@ public final class Overview {
         Permit permit = instances.permit();
         return new View(
                 insiders,
-                permit.isDenied() ? permit.reason() : alone.warning(),
+                warning(),
                 store.map(WorkerStore::place).orElse(null),
                 membership.stream()
                         .flatMap(own -> own.others()
@@ -172,6 +174,12 @@ public final class Overview {
                                 // Only one side may act, also before the database has recorded the loss of the other
                                 .map(row -> outsider(row, !permit.isGranted() && own.isListed(row.process()))))
                         .toList());
+    }
+
+    /** Says why this instance may not act, or else that it misses the others; null if all is well. Asks no other instance. */
+    public @Nullable String warning() {
+        String trouble = instances.trouble();
+        return trouble != null ? trouble : alone.warning();
     }
 
     private CompletableFuture<Optional<Answer>> ask(Member member) {
@@ -188,13 +196,8 @@ public final class Overview {
     }
 
     private Answer answer() {
-        Permit permit = instances.permit();
-        String trouble = switch (permit.state()) {
-            case DENIED -> permit.reason();
-            case PENDING -> "The instances are deciding which of them may act";
-            case GRANTED -> instances.areEnough() ? null : instances.shortage();
-        };
-        return new Answer(trouble, store.map(WorkerStore::status).map(Lag::of).orElse(null));
+        return new Answer(
+                instances.trouble(), store.map(WorkerStore::status).map(Lag::of).orElse(null));
     }
 
     private Insider insider(Instance instance, Member member, Optional<Answer> answer) {

@@ -12,6 +12,11 @@ import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -22,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -63,7 +69,7 @@ class ConsoleBrowserTests {
             String first = "[data-name='" + engine.instances().self().id() + "'] ";
             String second = "[data-name='" + others.self().id() + "'] ";
             browser.awaitText(second + "th", others.hostOf(others.self().city()));
-            browser.awaitText(second + ".mandate", "Yes");
+            browser.awaitText(second + ".may-act", "Yes");
             browser.awaitText("#store", "No store");
 
             browser.click(second + "[aria-label^=Drain]");
@@ -77,6 +83,30 @@ class ConsoleBrowserTests {
             browser.click(second + "[aria-label^=Resume]");
             browser.awaitText(second + ".condition", "Active");
             assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void eachPageSaysWhenCallsAreNotDurable(@TempDir Path folder) throws SQLException {
+        Path file = folder.resolve("workers.db");
+        try (var stored = DeviceApplication.start("--dispatch.store.type=sqlite", "--dispatch.store.file=" + file);
+                Browser browser = Browser.open(DeviceApplication.port(stored))) {
+            DeviceApplication.logIn(browser, "");
+            browser.awaitText("#instances .store", "Safe");
+
+            try (Connection other = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
+                    Statement lock = other.createStatement()) {
+                lock.execute("BEGIN IMMEDIATE");
+                DeviceApplication.<Device>workers(stored, "devices").enlist("Ada", HEALTHY);
+
+                browser.awaitText("#instances .store", "Away");
+                browser.awaitText("#store-away", "not durable");
+                assertThat(browser.accessibilityProblems()).isEmpty();
+                browser.show(CONSOLE + "/workers/devices").awaitText("#store-away", "not durable");
+            }
+
+            browser.show(CONSOLE).awaitText("#instances .store", "Safe");
+            assertThat(browser.find("#store-away").getText()).isEmpty();
         }
     }
 

@@ -1,12 +1,14 @@
 package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -105,7 +107,9 @@ class HealthTests {
                     .execute(
                             "CREATE TRIGGER refuse BEFORE INSERT ON dispatch_workers BEGIN SELECT RAISE(ABORT, 'no'); END");
 
-            DeviceApplication.<String>workers(application, "mails").enlist("Ada", "");
+            assertThatThrownBy(() -> DeviceApplication.<String>workers(application, "mails")
+                            .enlist("Ada", ""))
+                    .isInstanceOf(WorkersUnavailableException.class);
 
             await().until(() -> at(application, "/details/store/status").equals("AT_RISK"));
             assertThat(at(application, "/status")).isEqualTo("AT_RISK");
@@ -124,6 +128,7 @@ class HealthTests {
             await().untilAsserted(() -> assertThat(log).containsOnlyOnce(reason));
             Overview.View console =
                     application.getBean(WorkerEngine.class).overview().read();
+            assertThat(console.warning()).isEqualTo(reason);
             assertThat(console.centers()).extracting(Overview.Insider::trouble).containsExactly(reason);
             assertProbesPass(application);
 

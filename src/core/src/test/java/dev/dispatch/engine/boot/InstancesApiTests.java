@@ -89,7 +89,7 @@ class InstancesApiTests {
                   {"city": "Gotham", "self": true, "version": "1.0", "answers": true, "mayAct": true},
                   {"city": "%1$s", "self": false, "state": "ACTIVE", "version": "2.0", "host": "%s", "address": "127.0.0.1:%s",
                    "answers": true, "mayAct": true, "trouble": null,
-                   "store": {"safe": true, "unsaved": 0, "lagMillis": 0, "rejected": 0, "failure": null}}],
+                   "store": {"safe": true, "unsaved": 0, "lagMillis": 0, "rejected": 0, "failure": null, "outage": null}}],
                  "warning": null, "others": []}""".formatted(host, port)));
         await().untilAsserted(() -> assertThat(get().findValues("share"))
                 .map(JsonNode::doubleValue)

@@ -72,6 +72,13 @@ class TestIsolationTests {
     @TestPropertySource(properties = "dispatch.store.type=application")
     static class Stored extends Plain {}
 
+    @TestPropertySource(
+            properties = {"dispatch.store.acknowledge=prefer-stored", "dispatch.workers.mails.await-store=false"})
+    static class StoredWithDefaults extends Stored {}
+
+    @TestPropertySource(properties = "other=context")
+    static class OtherStoredWithDefaults extends StoredWithDefaults {}
+
     static class NamedDynamically extends Plain {
         @DynamicPropertySource
         static void name(DynamicPropertyRegistry settings) {
@@ -155,6 +162,26 @@ class TestIsolationTests {
             assertThat(application.getBean(WorkerEngine.class).instances().present())
                     .hasSize(1);
         }
+    }
+
+    @Test
+    void cachedContextsOnOneDatabaseCanBeUsedInTurn() throws IOException {
+        startApplication("application").close();
+        List<ApplicationContext> contexts =
+                List.of(start(StoredWithDefaults.class), start(OtherStoredWithDefaults.class));
+
+        for (int test = 0; test < 4; test++) {
+            Workers<String> mails = mails(contexts.get(test % 2));
+            for (int number = 0; number < 10; number++) {
+                String name = "Mail %d of test %d".formatted(number, test);
+                assertThat(mails.enlist(name, "")).isTrue();
+                assertThat(storedNames()).contains(name);
+                await().until(() -> mails.find(name).orElseThrow().state().equals("sent"));
+            }
+        }
+
+        stop();
+        assertThat(storedNames()).hasSize(40);
     }
 
     private List<@Nullable String> storedNames() {
