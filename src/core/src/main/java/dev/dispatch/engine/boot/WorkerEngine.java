@@ -228,6 +228,7 @@ final class WorkerEngine
             throw e;
         }
         running = true;
+        membership.ifPresent(MembershipService::allowResets);
         try {
             isAdmitted = awaitAdmission();
         } catch (StartRefusedException e) {

@@ -10,7 +10,6 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
-import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.cluster.member.MemberState;
 import dev.dispatch.engine.cluster.member.RecordCodec;
 import dev.dispatch.engine.membership.LocalMember.Peer;
@@ -50,11 +49,12 @@ final class HazelcastMember implements LocalMember {
     private final Cluster cluster;
     private final MemberState state;
     private final Questions questions;
-    private final MemberReset reset;
+    private final Function<List<InetSocketAddress>, CompletionStage<?>> reset;
     private volatile View view = new View(Set.of(), Map.of());
 
-    /** {@code sender} sends the pings. */
-    HazelcastMember(HazelcastInstance hazelcast, MemberReset reset, Executor sender) {
+    /** {@code reset} does the work of {@link #rejoin}, and {@code sender} sends the pings. */
+    HazelcastMember(
+            HazelcastInstance hazelcast, Function<List<InetSocketAddress>, CompletionStage<?>> reset, Executor sender) {
         this.cluster = hazelcast.getCluster();
         this.self = process(cluster.getLocalMember());
         this.state = new MemberState(hazelcast);
@@ -132,7 +132,7 @@ final class HazelcastMember implements LocalMember {
 
     @Override
     public CompletionStage<?> rejoin(List<InetSocketAddress> listed) {
-        return reset.rejoin(listed);
+        return reset.apply(listed);
     }
 
     /** Runs at the member that is asked. */

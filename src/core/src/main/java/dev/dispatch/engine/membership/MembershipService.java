@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -45,6 +46,10 @@ public final class MembershipService implements Directory, MemberConfigCustomize
     /** How long a start or stop waits for a database or a member that does not answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+    /** How long a start repeats a request that fails. */
+    private static final Duration LONG_PATIENCE = Duration.ofSeconds(20);
+
+    private static final long RETRY_MILLIS = 100;
     private static final long POLL_MILLIS = 10;
     private static final Logger log = LoggerFactory.getLogger(MembershipService.class);
 
@@ -54,6 +59,7 @@ public final class MembershipService implements Directory, MemberConfigCustomize
     private final ErrorHandler failures;
     private final Semaphore beats = new Semaphore(0);
     private final Semaphore steps = new Semaphore(0);
+    private final CompletableFuture<Boolean> mayReset = new CompletableFuture<>();
     private final Thread beating = Questions.daemon("membership-heartbeat", this::beat);
 
     /** Has a thread only while pings are sent. */
@@ -157,7 +163,12 @@ public final class MembershipService implements Directory, MemberConfigCustomize
     @Override
     public void publish(InetSocketAddress address) {
         heartbeat.listenAt(address);
-        var unused = readNow();
+        // Without the rows of the others, this instance would start a second cluster
+        await(() -> readNow().isPresent() || !isDiscovered(), LONG_PATIENCE, RETRY_MILLIS);
+    }
+
+    private boolean isDiscovered() {
+        return properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE;
     }
 
     /** What a heartbeat has read that began after this call; empty if the database does not answer. */
@@ -200,15 +211,15 @@ public final class MembershipService implements Directory, MemberConfigCustomize
      * @throws StartRefusedException if the members have another store
      */
     public Gate start(HazelcastInstance hazelcast, MemberReset reset) {
-        HazelcastMember member = new HazelcastMember(hazelcast, reset, sender);
+        HazelcastMember member =
+                new HazelcastMember(hazelcast, listed -> mayReset.thenCompose(now -> reset.rejoin(listed)), sender);
         requireSameStore(member);
         DispatchProperties.Cluster settings = properties.cluster();
-        boolean isDiscovered = settings.discovery() == DispatchProperties.Discovery.DATABASE;
         ListGate started = new ListGate(
                 heartbeat.self.process(),
                 member,
                 settings.failureDetection(),
-                isDiscovered,
+                isDiscovered(),
                 System::nanoTime,
                 beats::release);
         gate = started;
@@ -218,13 +229,19 @@ public final class MembershipService implements Directory, MemberConfigCustomize
         return started;
     }
 
+    /** Must be called when the engine has started. An earlier reset of the member would fail the operations of the start. */
+    public void allowResets() {
+        mayReset.complete(true);
+    }
+
     /** The heartbeat that the oldest member has written must be in this database. A copy of its database has only an earlier one. */
     private void requireSameStore(HazelcastMember member) {
         await(
                 () -> member.oldestOther()
                         .map(oldest -> compareStores(member, oldest))
                         .orElse(true),
-                PATIENCE.multipliedBy(4));
+                LONG_PATIENCE,
+                RETRY_MILLIS);
     }
 
     /** Returns false if the other member does not answer. */
@@ -257,6 +274,10 @@ public final class MembershipService implements Directory, MemberConfigCustomize
     }
 
     private boolean await(BooleanSupplier condition, Duration patience) {
+        return await(condition, patience, POLL_MILLIS);
+    }
+
+    private boolean await(BooleanSupplier condition, Duration patience, long pauseMillis) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             ProcessShutdown.requireNone();
@@ -266,7 +287,7 @@ public final class MembershipService implements Directory, MemberConfigCustomize
             if (System.nanoTime() - start > patience.toNanos()) {
                 return false;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pauseMillis));
         }
         return true;
     }
