@@ -2,15 +2,20 @@ package dev.dispatch.faults;
 
 import static dev.dispatch.faults.LedgerApplication.LEDGERS;
 
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Updates, enlists and terminates workers at all instances, and remembers what was acknowledged. Thread-safe. */
 final class Clients {
@@ -20,11 +25,17 @@ final class Clients {
     /** For each instance. Updates precede turns, so an unbounded backlog of them would stop all turns on a busy machine. */
     private static final int OPEN_CALLS = 8;
 
+    /** The other ledgers are saved only seldom, so that the loss of their turns shows. */
+    private static final int UPDATED_LEDGERS = 12;
+
     private final RandomGenerator random = new Random();
     private final Map<String, Change> expected = new HashMap<>();
     private final Deque<String> guests = new ArrayDeque<>();
     private final List<Change> acknowledged = new ArrayList<>();
     private final List<Change> lost = new ArrayList<>();
+    private final Set<String> doubled = new HashSet<>();
+    private final List<String> failures = new ArrayList<>();
+    private final List<Turns.Stored> stored = new ArrayList<>();
     private long last;
     private long oldest;
     private long lastChecked;
@@ -48,12 +59,18 @@ final class Clients {
         int kind = random.nextInt(5);
         if (kind == 0) {
             String guest = "guest-" + number;
-            var unused = instance.send("enlist " + guest)
-                    .thenAccept(answer -> enlisted(new Change(instance, guest, true, now, answer.time())));
+            send(instance, "enlist " + guest, answer -> {
+                expect(new Change(instance, guest, true, now, answer.time()));
+                guests.add(guest);
+                // Only an earlier copy of this call can have taken the name
+                if (!Boolean.parseBoolean(answer.text())) {
+                    doubled.add(guest);
+                }
+            });
         } else if (kind == 1 && guests.size() > GUESTS) {
             String guest = guests.remove();
             Change enlistment = expected.remove(guest);
-            var unused = instance.send("terminate " + guest).thenAccept(answer -> {
+            send(instance, "terminate " + guest, answer -> {
                 if (Boolean.parseBoolean(answer.text())) {
                     expect(new Change(instance, guest, false, now, answer.time()));
                 } else {
@@ -61,15 +78,24 @@ final class Clients {
                 }
             });
         } else {
-            String ledger = LEDGERS.get(random.nextInt(LEDGERS.size()));
-            var unused = instance.send("update %s %d %d".formatted(ledger, number, oldest))
-                    .thenAccept(answer -> expect(new Change(instance, "" + number, true, now, answer.time())));
+            String ledger = LEDGERS.get(random.nextInt(UPDATED_LEDGERS));
+            send(instance, "update %s %d %d".formatted(ledger, number, oldest), answer -> {
+                expect(new Change(instance, "" + number, true, now, answer.time()));
+                stored.add(new Turns.Stored(ledger, Long.parseLong(answer.text()), answer.time()));
+            });
         }
     }
 
-    private synchronized void enlisted(Change change) {
-        expect(change);
-        guests.add(change.fact());
+    private void send(Instance instance, String call, Consumer<Instance.Answer> onAnswer) {
+        var unused = instance.send(call).whenComplete((answer, failure) -> {
+            synchronized (this) {
+                if (failure == null) {
+                    onAnswer.accept(answer);
+                } else if (!instance.hasEnded()) {
+                    failures.add(Instant.now() + " " + call + ": " + failure.getMessage());
+                }
+            }
+        });
     }
 
     private synchronized void expect(Change change) {
@@ -92,6 +118,17 @@ final class Clients {
                 .orElse(Long.MAX_VALUE);
     }
 
+    /** The longest time in which no instance acknowledged a change. */
+    synchronized long longestSilence(long from, long to) {
+        return Turns.longestGap(from, acknowledged.stream().map(Change::acknowledgedAt), to);
+    }
+
+    /** Remembers the entries that a list has twice, also those of calls that have failed. */
+    synchronized void findDoubles(String facts) {
+        Set<String> seen = new HashSet<>();
+        Stream.of(facts.split(" ")).filter(fact -> !seen.add(fact)).forEach(doubled::add);
+    }
+
     /** Sends no more changes until {@link #resume}, and returns the changes that must show. */
     synchronized List<Change> pause() {
         isPaused = true;
@@ -107,13 +144,22 @@ final class Clients {
                 .toList();
     }
 
-    record Tally(int acknowledged, List<Change> lost) {}
+    record Tally(
+            int acknowledged,
+            List<Change> lost,
+            Set<String> doubled,
+            List<String> failures,
+            List<Turns.Stored> stored) {}
 
     /** Begins a new count, and returns the last one. States stay small, as updates drop the entries that were checked twice. */
     synchronized Tally resume() {
-        Tally tally = new Tally(acknowledged.size(), List.copyOf(lost));
-        acknowledged.clear();
-        lost.clear();
+        Tally tally = new Tally(
+                acknowledged.size(),
+                List.copyOf(lost),
+                Set.copyOf(doubled),
+                List.copyOf(failures),
+                List.copyOf(stored));
+        Stream.of(acknowledged, lost, doubled, failures, stored).forEach(Collection::clear);
         oldest = lastChecked;
         lastChecked = last;
         isPaused = false;

@@ -1,6 +1,7 @@
 package dev.dispatch.faults;
 
 import dev.dispatch.faults.Network.Host;
+import dev.dispatch.testing.DatabaseServer;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,10 +35,11 @@ final class Cluster implements AutoCloseable {
     private final List<Instance> instances = new CopyOnWriteArrayList<>();
     private final List<Instance> started = new ArrayList<>();
     private final ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+    private final Setup setup;
     private final List<String> java;
     private final Path folder;
     private Host databaseHost = network.add();
-    private PostgresqlServer database = PostgresqlServer.in(databaseHost.launcher());
+    private DatabaseServer database;
 
     /**
      * Starts no instance yet.
@@ -45,7 +47,9 @@ final class Cluster implements AutoCloseable {
      * @param java the command of an instance
      * @param folder gets the logs
      */
-    Cluster(List<String> java, Path folder) throws IOException {
+    Cluster(Setup setup, List<String> java, Path folder) throws IOException {
+        this.setup = setup;
+        this.database = setup.database().start(databaseHost);
         this.java = java;
         this.folder = Files.createDirectories(folder);
         var unused = load.scheduleWithFixedDelay(
@@ -71,7 +75,7 @@ final class Cluster implements AutoCloseable {
         return databaseHost;
     }
 
-    PostgresqlServer database() {
+    DatabaseServer database() {
         return database;
     }
 
@@ -87,7 +91,7 @@ final class Cluster implements AutoCloseable {
     /** Starts an instance, and does not wait. */
     Instance start(Host host, String... settings) throws IOException {
         List<String> command = new ArrayList<>(java);
-        command.add("--url=jdbc:postgresql://%s/postgres".formatted(databaseHost.address()));
+        command.add("--url=" + setup.database().url(databaseHost));
         command.addAll(List.of(settings));
         Instance instance = new Instance(host, command, folder.resolve(started.size() + 1 + ".log"), turns);
         started.add(instance);
@@ -129,16 +133,34 @@ final class Cluster implements AutoCloseable {
         instances.removeAll(victims);
     }
 
-    /** Replaces the database by a standby behind the same address, and returns when the old one went silent. */
+    /** Stops the database, copies its files, and starts it again. */
+    void backUpDatabase() throws IOException {
+        note("Backing up the database");
+        whileDatabaseIsStopped("cp -a '%1$s' '%1$s.backup'".formatted(database.data()));
+    }
+
+    void restoreDatabase() throws IOException {
+        note("Restoring the database");
+        whileDatabaseIsStopped("rm -r '%1$s'; mv '%1$s.backup' '%1$s'".formatted(database.data()));
+    }
+
+    private void whileDatabaseIsStopped(String script) throws IOException {
+        database.stop();
+        databaseHost.run(script);
+        database.start();
+        note("The database is back");
+    }
+
+    /** Replaces PostgreSQL by a standby behind the same address, and returns when the old one went silent. */
     long failOver() throws IOException {
         Host twin = network.twinOf(databaseHost);
-        PostgresqlServer standby = database.standbyIn(twin.launcher());
+        PostgresqlServer standby = ((PostgresqlServer) database).standbyIn(twin.launcher());
         long time = note("Failing over");
         network.unplug(databaseHost);
         database.delete();
         databaseHost = twin;
         database = standby;
-        database.promote();
+        standby.promote();
         network.plug(twin);
         return time;
     }
@@ -150,7 +172,7 @@ final class Cluster implements AutoCloseable {
                 () -> instances.stream()
                         .allMatch(instance -> instance.isReady()
                                 && instance.members().size() == instances.size()
-                                && instance.ask("health").contains("status=UP")));
+                                && instance.isHealthy()));
         return note("Whole");
     }
 

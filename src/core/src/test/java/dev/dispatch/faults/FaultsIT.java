@@ -9,14 +9,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three rows of {@code bin/measure faults}, side by side and without their limits of time. */
+/** Some rows of {@code bin/measure faults}, without their limits of time. */
 @NeedsNetworks
 class FaultsIT {
     @Test
     void onlyOneSideActsAndNoChangeIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) {
-        List<Scenario> scenarios = List.of(Scenario.CUT_OFF, Scenario.CUT_APART, Scenario.DEFAULT_DISCOVERY);
+        List<Series> series = List.of(
+                new Series(Setup.postgresql(3), List.of(Scenario.ANSWER_LOST, Scenario.CUT_OFF)),
+                new Series(Setup.postgresql(2), List.of(Scenario.CUT_OFF, Scenario.KILL_ALL)),
+                new Series(Scenario.DEFAULT_DISCOVERY.setups().get(0), List.of(Scenario.DEFAULT_DISCOVERY)));
 
-        List<Row> rows = MeasureFaults.run(scenarios, 1, MeasureFaults.java(), logs);
+        List<Row> rows = MeasureFaults.run(series, 1, MeasureFaults.java(), logs);
 
         assertThat(rows).as("the logs are in " + logs).allSatisfy(row -> {
             assertThat(row.violations()).isEmpty();

@@ -105,6 +105,11 @@ final class Instance {
         return List.of(ask("members").split(" "));
     }
 
+    boolean isHealthy() {
+        String health = ask("health");
+        return health.contains("cluster={status=UP") && health.contains("store={status=UP");
+    }
+
     Host host() {
         return host;
     }
@@ -144,6 +149,19 @@ final class Instance {
     /** Sends SIGTERM. */
     void stop() {
         process.children().forEach(ProcessHandle::destroy);
+    }
+
+    void freeze() throws IOException {
+        signal("STOP");
+    }
+
+    void thaw() throws IOException {
+        signal("CONT");
+    }
+
+    private void signal(String name) throws IOException {
+        host.run("kill -%s %d"
+                .formatted(name, process.children().findAny().orElseThrow().pid()));
     }
 
     void awaitExit() {

@@ -5,6 +5,8 @@ import static java.util.stream.Collectors.joining;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.internal.partition.IPartition;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Schedule;
@@ -107,6 +109,7 @@ class LedgerApplication {
     HikariDataSource pool(@Value("${url}") String url) {
         HikariDataSource pool = new HikariDataSource();
         pool.setJdbcUrl(url);
+        pool.setDriverClassName(FaultyDriver.class.getName());
         pool.setUsername(PostgresqlServer.USER);
         pool.setPassword(PostgresqlServer.PASSWORD);
         return pool;
@@ -193,19 +196,32 @@ class LedgerApplication {
             case "health" ->
                 context.getBean("dispatchHealthIndicator", HealthIndicator.class)
                         .health()
-                        .getDetails()
-                        .get("cluster");
+                        .getDetails();
             case "members" ->
                 member.getCluster().getMembers().stream()
                         .filter(each -> !each.isLiteMember())
                         .map(each -> each.getAddress().getHost())
                         .collect(joining(" "));
             case "safe" -> member.getPartitionService().isClusterSafe();
+            case "replicas" -> replicas(member, arguments.get(0));
+            case "inject" -> FaultyConnection.inject(FaultyConnection.Fault.valueOf(arguments.get(0)));
+            case "resume" -> FaultyConnection.resume();
             case "rekey" -> new JdbcTemplate(pool).update("UPDATE dispatch_cluster SET secret = repeat('42', 32)");
             case "exhaust" -> exhaust(pool);
             case "release" -> release();
             default -> throw new IllegalArgumentException("There is no call " + call);
         };
+    }
+
+    /** The addresses of the owner of a worker and of its backup. */
+    private static String replicas(HazelcastInstance member, String worker) {
+        IPartition partition = ((HazelcastInstanceProxy) member)
+                .getOriginal()
+                .node
+                .getPartitionService()
+                .getPartition(member.getPartitionService().getPartition(worker).getPartitionId());
+        return partition.getReplicaAddress(0).getHost() + " "
+                + partition.getReplicaAddress(1).getHost();
     }
 
     /** The name and the entries, separated by blanks. */

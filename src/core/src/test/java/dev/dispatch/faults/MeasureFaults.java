@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -16,60 +15,74 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.util.function.ThrowingSupplier;
 
-/** Prints the table of faults on real processes, and fails if a scenario misses what it must show. Arguments: {@code [RUNS] [SCENARIO...]}. */
+/** Prints the table of faults on real processes, and fails if a scenario misses what it must show. Arguments: {@code [RUNS] [matrix] [SETUP...] [SCENARIO...]}. */
 @SuppressWarnings("SystemOut") // the table
 public final class MeasureFaults {
     /** The jars of a small application. Each further one would slow its start. */
     private static final Pattern NEEDED =
             Pattern.compile("(spring-(aop|beans|context|core|expression|jdbc|tx|boot(-autoconfigure|-health)?)"
                     + "|jackson-\\w+|logback-\\w+|(jul-to-)?slf4j(-api)?|commons-logging|micrometer-(commons|observation)"
-                    + "|jspecify|hazelcast|HikariCP|postgresql)-[\\d.]+jar");
+                    + "|jspecify|hazelcast|HikariCP|postgresql|mysql-connector-j)-[\\d.]+jar");
+
+    private static final String MATRIX = "matrix";
 
     private static final String LEGEND = """
-            Times are the median and the worst, in seconds. The logs are in %s.
-            - lost: acknowledged changes that the final state lacks. Where more instances are killed than a worker has backups, those of the last 2 s are no miss.
-            - both sides: turns that a worker began on its less active side of a cut, from 1 s after the cut until its healing; and, except after such a kill, \
-            turns that began from an older state than an earlier turn. A turn that ran at the moment of the cut may be repeated.
+            Times are in seconds; of several runs, the median and the worst. The logs are in %s.
+            - failed: calls that threw, such as those on the losing side of a split. They may or may not have happened.
+            - lost: acknowledged changes that the final state lacks. Each one is a miss.
+            - doubled: changes that were applied twice. Each one is a miss.
+            - turns taken back: committed turns that ran again. They are a miss unless all copies of a worker can have been lost, and always if an acknowledged call had seen them.
+            - both sides: turns that began on a losing side, from 1 s after the cut until its healing. A side of several instances has 7 s to notice the split.
+            - overlaps: turns that began while another turn of their worker ran, except in a frozen process or in those 7 s.
             - goes on: from the fault until one side has begun a turn of each worker, and acknowledged a change. A worker is due every 0.5 s. A restart follows its kill at once.
             - after engine start: the same, without the start of the first JVM and its beans.
-            - longest pause: between two turns of a worker, from the fault until whole.
+            - silence of turns: the longest time between two turns of a worker.
+            - silence of calls: the longest time in which no instance acknowledged a call. Each instance gets five calls a second.
             - whole: from the healing, or the start of the new processes, until all instances are ready, healthy members of one cluster.
             """;
 
     private MeasureFaults() {}
 
     public static void main(String[] arguments) throws IOException {
-        boolean hasRuns = arguments.length > 0 && arguments[0].matches("[1-9]\\d{0,3}");
-        int runs = hasRuns ? Integer.parseInt(arguments[0]) : 10;
-        List<Scenario> scenarios = Stream.of(arguments)
-                .skip(hasRuns ? 1 : 0)
-                .map(MeasureFaults::scenario)
-                .distinct()
-                .toList();
+        List<String> words = new ArrayList<>(List.of(arguments));
+        int runs = !words.isEmpty() && words.get(0).matches("[1-9]\\d{0,3}") ? Integer.parseInt(words.remove(0)) : 1;
+        List<Series> series = select(words);
         if (!System.getProperty("user.name").equals("root")) {
             exit("network namespaces need root");
         }
         Path logs = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target").toAbsolutePath()), "faults-");
-        List<Row> rows =
-                run(scenarios.isEmpty() ? List.of(Scenario.values()) : scenarios, runs, java(archive(logs)), logs);
+        List<Row> rows = run(series, runs, java(archive(logs)), logs);
         System.out.println(Row.header());
         rows.forEach(System.out::println);
         System.out.print("\n" + LEGEND.formatted(logs));
         System.exit(rows.stream().anyMatch(Row::hasMisses) ? 1 : 0);
     }
 
-    private static Scenario scenario(String title) {
-        Optional<Scenario> found = Stream.of(Scenario.values())
-                .filter(each -> each.title().equals(title))
-                .findAny();
-        if (found.isEmpty()) {
-            exit("%s is neither a number of runs nor one of %s"
-                    .formatted(
-                            title,
-                            Stream.of(Scenario.values()).map(Scenario::title).collect(joining(", "))));
+    private static List<Series> select(List<String> words) {
+        List<String> known = new ArrayList<>(List.of(MATRIX));
+        Setup.MATRIX.forEach(setup -> known.add(setup.title()));
+        Stream.of(Scenario.values()).forEach(scenario -> known.add(scenario.title()));
+        words.stream()
+                .filter(word -> !known.contains(word))
+                .forEach(word ->
+                        exit("%s is neither a number of runs nor one of %s".formatted(word, String.join(", ", known))));
+        List<Setup> setups = Setup.MATRIX.stream()
+                .filter(each -> words.contains(each.title()))
+                .toList();
+        List<Scenario> scenarios = Stream.of(Scenario.values())
+                .filter(each -> words.contains(each.title()))
+                .toList();
+        if (scenarios.isEmpty()) {
+            scenarios = Stream.of(Scenario.values())
+                    .filter(each -> words.isEmpty() || each.isInMatrix())
+                    .toList();
         }
-        return found.orElseThrow();
+        List<Series> series = Series.of(setups.isEmpty() ? Setup.MATRIX : setups, scenarios);
+        if (series.isEmpty()) {
+            exit("these faults need more instances");
+        }
+        return series;
     }
 
     private static void exit(String mistake) {
@@ -77,18 +90,15 @@ public final class MeasureFaults {
         System.exit(2);
     }
 
-    /** Runs some idle scenarios side by side, and one busy scenario beside them. */
-    static List<Row> run(List<Scenario> scenarios, int runs, List<String> java, Path logs) {
-        ExecutorService idle = Executors.newFixedThreadPool(3);
-        ExecutorService busy = Executors.newSingleThreadExecutor();
-        List<CompletableFuture<Row>> rows = scenarios.stream()
-                .map(scenario -> CompletableFuture.supplyAsync(
-                                ThrowingSupplier.of(() -> scenario.run(runs, java, logs)),
-                                scenario.pace() == Scenario.Pace.IDLE ? idle : busy)
-                        .whenComplete((row, failure) -> System.err.println(failure == null ? row : failure)))
+    /** Runs three clusters side by side, because they mostly wait. */
+    static List<Row> run(List<Series> series, int runs, List<String> java, Path logs) {
+        ExecutorService threads = Executors.newFixedThreadPool(3);
+        List<CompletableFuture<List<Row>>> rows = series.stream()
+                .map(each -> CompletableFuture.supplyAsync(
+                        ThrowingSupplier.of(() -> each.run(runs, java, logs, System.err::println)), threads))
                 .toList();
-        List.of(idle, busy).forEach(ExecutorService::shutdown);
-        return rows.stream().map(CompletableFuture::join).toList();
+        threads.shutdown();
+        return rows.stream().flatMap(each -> each.join().stream()).toList();
     }
 
     /** The command of an instance. */
@@ -105,9 +115,10 @@ public final class MeasureFaults {
     private static String archive(Path folder) throws IOException {
         Path classes = folder.resolve("classes.txt");
         String option = "-XX:SharedArchiveFile=" + folder.resolve("classes.jsa");
-        try (Cluster cluster = new Cluster(java("-XX:DumpLoadedClassList=" + classes), folder.resolve("training"))) {
+        try (Cluster cluster = new Cluster(
+                Setup.postgresql(1), java("-XX:DumpLoadedClassList=" + classes), folder.resolve("training"))) {
             cluster.start(1);
-            new Run(cluster, new Row(Scenario.KILL_ONLY)).check();
+            new Run(cluster, new Row(Setup.postgresql(1), Scenario.KILL_ONLY)).settle();
             cluster.stop(cluster.instances());
         }
         Path log = folder.resolve("classes.log");

@@ -39,6 +39,10 @@ final class Network implements AutoCloseable {
             return enter(namespace);
         }
 
+        void run(String script) throws IOException {
+            Network.run(namespace, script);
+        }
+
         private String port() {
             return "port" + namespace.pid();
         }
@@ -79,12 +83,19 @@ final class Network implements AutoCloseable {
         run(bridge, "ip link set %s nomaster".formatted(host.port()));
     }
 
-    /** Silently drops all packets between a host and some others. */
-    void cut(Host host, List<Host> others) throws IOException {
-        drop(host, "--source " + others.stream().map(Host::address).collect(Collectors.joining(",")));
-        for (Host other : others) {
-            drop(other, "--source " + host.address());
+    /** Silently drops all packets between two groups of hosts. */
+    void cut(List<Host> some, List<Host> others) throws IOException {
+        for (Host host : some) {
+            dropFrom(others, host);
         }
+        for (Host other : others) {
+            dropFrom(some, other);
+        }
+    }
+
+    /** Silently drops the packets that some hosts send to another one, but not those in the other direction. */
+    void dropFrom(List<Host> senders, Host host) throws IOException {
+        drop(host, "--source " + senders.stream().map(Host::address).collect(Collectors.joining(",")));
     }
 
     /** Silently drops what other hosts send to the port of the member. Its own connections work. */

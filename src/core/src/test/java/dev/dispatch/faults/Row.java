@@ -16,7 +16,10 @@ final class Row {
     enum Count {
         RUNS,
         ACKNOWLEDGED,
+        FAILED,
         LOST,
+        DOUBLED,
+        TURNS_TAKEN_BACK,
         BOTH_SIDES,
         OVERLAPS,
         FAILED_STARTS
@@ -25,10 +28,12 @@ final class Row {
     enum Time {
         GOES_ON,
         AFTER_ENGINE_START,
-        LONGEST_PAUSE,
+        SILENCE_OF_TURNS,
+        SILENCE_OF_CALLS,
         WHOLE
     }
 
+    private final Setup setup;
     private final Scenario scenario;
     private final Map<Count, Integer> counts = new EnumMap<>(Count.class);
     private final Map<Time, List<Long>> times = new EnumMap<>(Time.class);
@@ -36,13 +41,21 @@ final class Row {
     private final Set<String> delays = new LinkedHashSet<>();
     private String remark = "";
 
-    Row(Scenario scenario) {
+    Row(Setup setup, Scenario scenario) {
+        this.setup = setup;
         this.scenario = scenario;
+    }
+
+    Scenario scenario() {
+        return scenario;
     }
 
     static String header() {
         List<String> titles = Stream.of(
-                        List.of("fault"), List.of(Count.values()), List.of(Time.values()), List.of("remark", "missed"))
+                        List.of("setup", "fault"),
+                        List.of(Count.values()),
+                        List.of(Time.values()),
+                        List.of("remark", "missed"))
                 .flatMap(List::stream)
                 .map(Row::title)
                 .toList();
@@ -90,7 +103,7 @@ final class Row {
 
     @Override
     public String toString() {
-        List<String> cells = new ArrayList<>(List.of(scenario.title()));
+        List<String> cells = new ArrayList<>(List.of(setup.title(), scenario.title()));
         Stream.of(Count.values()).forEach(count -> cells.add("" + get(count)));
         Stream.of(Time.values()).forEach(time -> cells.add(medianAndWorst(time)));
         cells.add(remark);
@@ -102,6 +115,9 @@ final class Row {
         List<Long> sorted =
                 times.getOrDefault(time, List.of()).stream().sorted().toList();
         int size = sorted.size();
+        if (size == 1) {
+            return String.format(Locale.ROOT, "%.1f", sorted.get(0) / 1e3);
+        }
         return size == 0
                 ? "–"
                 : String.format(

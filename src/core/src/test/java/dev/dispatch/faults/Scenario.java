@@ -1,44 +1,56 @@
 package dev.dispatch.faults;
 
-import static dev.dispatch.faults.Scenario.Pace.BUSY;
-import static dev.dispatch.faults.Scenario.Pace.IDLE;
+import static dev.dispatch.faults.Setup.postgresql;
 
-import java.io.IOException;
-import java.nio.file.Path;
+import dev.dispatch.faults.FaultyConnection.Fault;
 import java.util.List;
 import java.util.Locale;
 import org.springframework.util.function.ThrowingConsumer;
 
-/** The rows of the table. Within each pace, the longest come first. */
+/** The faults. Those of the matrix run on each setup that has enough instances. Each of the others has a cluster of its own. */
+@SuppressWarnings("ImmutableEnumChecker") // no field ever changes
 enum Scenario {
-    DATABASE_AWAY(IDLE, 3, Run::loseDatabase),
-    POOL_EXHAUSTED(IDLE, 3, Run::exhaustPools),
-    DEFAULT_DISCOVERY(
-            IDLE, 1, run -> run.refuse(false, "dispatch.cluster.discovery", Scenario.DEFAULT), Scenario.DEFAULT),
+    ANSWER_LOST(2, run -> run.database().breakCommits(Fault.ANSWER_LOST)),
+    LATE_COMMIT(2, run -> run.database().breakCommits(Fault.LATE)),
+    SHORT_FREEZE(2, run -> run.processes().freezeBriefly()),
+    LONG_FREEZE(2, run -> run.processes().freezeLong()),
+    FREEZE_IN_COMMIT(2, run -> run.processes().freezeInCommit()),
+    CUT_OFF(2, run -> run.network().cutOff(true)),
+    CUT_OFF_REPLICAS(5, run -> run.network().cutOffReplicas()),
+    KILL_ONE(2, run -> run.processes().killOne()),
+    CUT_ONE_WAY(2, run -> run.network().cutOneWay()),
+    CUT_ONE_LINK(3, run -> run.network().cutOneLink()),
+    CUT_ALL(3, run -> run.network().cutAll()),
+    CUT_OFF_WITHOUT_DATABASE(2, run -> run.network().cutOff(false)),
+    MAJORITY_WITHOUT_DATABASE(3, run -> run.network().cutOffMajority()),
+    DATABASE_AWAY_FOR_SOME(2, run -> run.database().loseForSome()),
+    DATABASE_AWAY(2, run -> run.database().loseForAll()),
+    ISOLATED_NEWCOMER(2, run -> run.network().isolateNewcomer()),
+    JOIN_AND_STOP(2, run -> run.processes().replace(run.victims(1))),
+    DATABASE_RESTORED(2, run -> run.database().restoreBackup()),
+    KILL_MAJORITY(3, run -> run.processes().killMajority()),
+    KILL_ALL(2, run -> run.processes().restartAll(true)),
+    SIMULTANEOUS_START(2, run -> run.processes().startTogether()),
 
-    CUT_OFF(IDLE, 3, run -> run.cut(true)),
-    CUT_OFF_WITHOUT_DATABASE(IDLE, 3, run -> run.cut(false)),
-    CUT_APART(IDLE, 2, run -> run.cut(true)),
-    DATABASE_AND_ONE_LOST(IDLE, 3, Run::loseDatabaseAndOne),
-    KILL_TWO_OF_THREE(IDLE, 3, Run::killTwo),
-    KILL_ONLY_NEW_ADDRESS(IDLE, 1, run -> run.restartAll(false)),
-    KILL_ALL_NEW_ADDRESSES(BUSY, 3, run -> run.restartAll(false)),
-    ROLLING_DEPLOY(BUSY, 3, Run::deploy),
-    FIVE_STARTS(BUSY, 0, Run::startFive),
-    KILL_ALL(BUSY, 3, run -> run.restartAll(true)),
-    FAILOVER(BUSY, 3, Run::failOver),
-    KILL_ONE_OF_THREE(BUSY, 3, Run::killOne),
-    KILL_ONE_OF_TWO(BUSY, 2, Run::killOne),
-    KILL_ONLY(BUSY, 1, run -> run.restartAll(true)),
-    FIREWALLED(BUSY, 2, run -> run.refuse(true, "port " + Network.MEMBER_PORT)),
-    OTHER_KEY(BUSY, 2, Run::refuseOtherKey),
+    POOL_EXHAUSTED(postgresql(3), run -> run.database().exhaustPools()),
+    DATABASE_AND_ONE_LOST(postgresql(3), run -> run.database().loseWithInstance()),
+    FAILOVER(postgresql(3), run -> run.database().failOver()),
+    KILL_ONLY(postgresql(1), run -> run.processes().restartAll(true)),
+    KILL_ONLY_NEW_ADDRESS(postgresql(1), run -> run.processes().restartAll(false)),
+    KILL_ALL_NEW_ADDRESSES(postgresql(3), run -> run.processes().restartAll(false)),
+    ROLLING_DEPLOY(postgresql(3), run -> run.processes().deploy()),
+    DEFAULT_DISCOVERY(
+            postgresql(1, Scenario.DEFAULT),
+            run -> run.network().refuse(false, "dispatch.cluster.discovery", Scenario.DEFAULT)),
+    FIREWALLED(postgresql(2), run -> run.network().refuse(true, "port " + Network.MEMBER_PORT)),
+    OTHER_KEY(postgresql(2), run -> run.network().refuseOtherKey()),
     NO_TLS(
-            BUSY,
-            2,
-            run -> run.refuse(false, "dispatch.cluster.tls", Scenario.PLAIN, Scenario.PASSWORD),
-            Scenario.PASSWORD),
-    CAPTURE(BUSY, 2, run -> run.capture(false)),
-    CAPTURE_WITHOUT_TLS(BUSY, 2, run -> run.capture(true), Scenario.PLAIN, Scenario.PASSWORD);
+            postgresql(2, Scenario.PASSWORD),
+            run -> run.network().refuse(false, "dispatch.cluster.tls", Scenario.PLAIN, Scenario.PASSWORD)),
+    CAPTURE(postgresql(2), run -> run.network().capture(false)),
+    CAPTURE_WITHOUT_TLS(
+            postgresql(2, Scenario.PLAIN, Scenario.PASSWORD),
+            run -> run.network().capture(true));
 
     private static final String DEFAULT = "--dispatch.cluster.discovery=tcp";
     private static final String PLAIN = "--dispatch.cluster.tls=false";
@@ -46,67 +58,34 @@ enum Scenario {
     /** Required without TLS. */
     private static final String PASSWORD = "--dispatch.password=open-sesame-now";
 
-    /** Whether a scenario mostly waits, or mostly starts processes. */
-    enum Pace {
-        IDLE,
-        BUSY
-    }
-
-    private final Pace pace;
-    private final int instances;
-
-    @SuppressWarnings("ImmutableEnumChecker") // has no state
+    private final List<Setup> setups;
     private final ThrowingConsumer<Run> fault;
 
-    @SuppressWarnings("ImmutableEnumChecker") // never changed
-    private final String[] settings;
-
-    Scenario(Pace pace, int instances, ThrowingConsumer<Run> fault, String... settings) {
-        this.pace = pace;
-        this.instances = instances;
+    Scenario(int minimumInstances, ThrowingConsumer<Run> fault) {
+        this.setups = Setup.MATRIX.stream()
+                .filter(setup -> setup.instances() >= minimumInstances)
+                .toList();
         this.fault = fault;
-        this.settings = settings;
     }
 
-    Pace pace() {
-        return pace;
+    Scenario(Setup setup, ThrowingConsumer<Run> fault) {
+        this.setups = List.of(setup);
+        this.fault = fault;
+    }
+
+    List<Setup> setups() {
+        return setups;
+    }
+
+    boolean isInMatrix() {
+        return setups.size() > 1;
     }
 
     String title() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Repeats the fault on one cluster. After a run that does not end, the next one gets a new cluster. */
-    Row run(int runs, List<String> java, Path logs) throws IOException {
-        Row row = new Row(this);
-        while (row.get(Row.Count.RUNS) < runs) {
-            try (Cluster cluster = new Cluster(java, logs.resolve(title() + "-" + (row.get(Row.Count.RUNS) + 1)))) {
-                repeat(runs, cluster, row);
-            }
-        }
-        return row;
-    }
-
-    private void repeat(int runs, Cluster cluster, Row row) throws IOException {
-        try {
-            while (row.get(Row.Count.RUNS) < runs) {
-                row.add(Row.Count.RUNS, 1);
-                cluster.note("Run " + row.get(Row.Count.RUNS));
-                if (cluster.instances().size() < instances) {
-                    cluster.start(instances - cluster.instances().size(), settings);
-                }
-                Run run = new Run(cluster, row);
-                run.settle();
-                fault.acceptWithException(run);
-                run.check();
-            }
-        } catch (Exception e) {
-            cluster.note("Gave up: " + e);
-            row.require(false, "run %d: %s".formatted(row.get(Row.Count.RUNS), e.getMessage()));
-            for (Instance instance : cluster.failedStarts()) {
-                row.add(Row.Count.FAILED_STARTS, 1);
-                row.remark(instance.complaints().findFirst().orElse(""));
-            }
-        }
+    void inject(Run run) throws Exception {
+        fault.acceptWithException(run);
     }
 }

@@ -3,13 +3,11 @@ package dev.dispatch.faults;
 import static dev.dispatch.faults.LedgerApplication.LEDGERS;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The turns that the instances of a cluster have reported. Thread-safe. */
 final class Turns {
@@ -22,6 +20,9 @@ final class Turns {
     /** {@code number} counts the turns in the state from which the attempt began. */
     record Attempt(Instance instance, String worker, long number, long begin) {}
 
+    /** A call that was acknowledged at {@code time} has returned a state with this number of turns. */
+    record Stored(String worker, long number, long time) {}
+
     synchronized void begin(Instance instance, String worker, long number, long time) {
         of(worker).add(new Attempt(instance, worker, number, time));
     }
@@ -30,7 +31,16 @@ final class Turns {
         of(worker).stream()
                 .filter(attempt -> attempt.instance().equals(instance))
                 .reduce((earlier, later) -> later)
-                .ifPresent(attempt -> ends.put(attempt, time));
+                .ifPresent(attempt -> ends.putIfAbsent(attempt, time));
+    }
+
+    /** Ends the running attempts of a frozen instance. */
+    synchronized void endAll(Instance instance, long time) {
+        LEDGERS.forEach(worker -> end(instance, worker, time));
+    }
+
+    synchronized void remove(List<Attempt> removed) {
+        attempts.values().forEach(each -> each.removeAll(removed));
     }
 
     synchronized void clear() {
@@ -38,10 +48,8 @@ final class Turns {
         ends.clear();
     }
 
-    synchronized boolean anyAt(Instance instance) {
-        return attempts.values().stream()
-                .flatMap(List::stream)
-                .anyMatch(attempt -> attempt.instance().equals(instance));
+    boolean anyAt(Instance instance) {
+        return !at(List.of(instance), 0, Long.MAX_VALUE).isEmpty();
     }
 
     /** When all workers had begun a turn on one side since some time; {@code Long.MAX_VALUE} if some have not. */
@@ -57,54 +65,66 @@ final class Turns {
     }
 
     /** The longest time in which some worker began no turn. */
-    synchronized long longestPause(long from, long to) {
+    synchronized long longestSilence(long from, long to) {
+        return LEDGERS.stream()
+                .mapToLong(worker -> longestGap(from, of(worker).stream().map(Attempt::begin), to))
+                .max()
+                .orElseThrow();
+    }
+
+    static long longestGap(long from, Stream<Long> times, long to) {
         long longest = 0;
+        long last = from;
+        for (long time :
+                times.filter(each -> each >= from && each < to).sorted().toList()) {
+            longest = Math.max(longest, time - last);
+            last = time;
+        }
+        return Math.max(longest, to - last);
+    }
+
+    /** The attempts that began on one side in a period. */
+    synchronized List<Attempt> at(List<Instance> side, long from, long to) {
+        return LEDGERS.stream()
+                .flatMap(worker -> between(worker, from, to).stream())
+                .filter(attempt -> side.contains(attempt.instance()))
+                .toList();
+    }
+
+    /** How many committed turns were taken back: an attempt began from an older state than the attempt before it. */
+    synchronized int takenBack(long until) {
+        long count = 0;
         for (String worker : LEDGERS) {
-            long last = from;
-            for (Attempt attempt : between(worker, from, to)) {
-                longest = Math.max(longest, attempt.begin() - last);
-                last = attempt.begin();
+            long last = 0;
+            for (Attempt attempt : between(worker, 0, until)) {
+                count += Math.max(0, last - attempt.number());
+                last = attempt.number();
             }
-            longest = Math.max(longest, to - last);
         }
-        return longest;
+        return Math.toIntExact(count);
     }
 
-    /** For each worker that began turns on both sides of a cut, those on the side where it began fewer. */
-    synchronized List<Attempt> onBothSides(Instance cutOff, long cutAt, long healedAt) {
-        List<Attempt> found = new ArrayList<>();
-        for (String worker : LEDGERS) {
-            Map<Boolean, List<Attempt>> sides = between(worker, cutAt + GRACE_MILLIS, healedAt).stream()
-                    .collect(Collectors.partitioningBy(
-                            attempt -> attempt.instance().equals(cutOff)));
-            found.addAll(Collections.min(sides.values(), Comparator.comparingInt(List::size)));
-        }
-        return found;
-    }
-
-    /** Attempts that began from an older state than an earlier attempt of their worker. */
-    synchronized List<Attempt> stale(long until) {
-        return exceeded(until, Attempt::number, Attempt::number);
+    /** Attempts that began from an older state than a call had returned before. */
+    synchronized List<Attempt> behind(List<Stored> states) {
+        return states.stream()
+                .flatMap(state -> between(state.worker(), state.time() + 1, Long.MAX_VALUE).stream()
+                        .filter(attempt -> attempt.number() < state.number()))
+                .distinct()
+                .toList();
     }
 
     /** Attempts that began while another attempt of their worker ran. All reports up to that time must have arrived. */
     synchronized List<Attempt> overlapping(long until) {
-        return exceeded(
-                until,
-                Attempt::begin,
-                attempt -> ends.getOrDefault(attempt, attempt.instance().endedAt()));
-    }
 
-    /** Attempts whose value is below the mark that an earlier attempt of their worker has set. */
-    private List<Attempt> exceeded(long until, ToLongFunction<Attempt> value, ToLongFunction<Attempt> mark) {
         List<Attempt> found = new ArrayList<>();
         for (String worker : LEDGERS) {
-            long highest = 0;
+            long lastEnd = 0;
             for (Attempt attempt : between(worker, 0, until)) {
-                if (value.applyAsLong(attempt) < highest) {
+                if (attempt.begin() < lastEnd) {
                     found.add(attempt);
                 }
-                highest = Math.max(highest, mark.applyAsLong(attempt));
+                lastEnd = Math.max(
+                        lastEnd, ends.getOrDefault(attempt, attempt.instance().endedAt()));
             }
         }
         return found;

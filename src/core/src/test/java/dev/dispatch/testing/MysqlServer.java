@@ -25,7 +25,7 @@ import org.springframework.util.function.ThrowingSupplier;
  * A real MySQL or MariaDB as a process on loopback, in a temporary folder. The first test that needs one starts it; it ends with the JVM. It
  * has the user and the password of {@link PostgresqlServer}, and the defaults of its maker for character sets and packets.
  */
-public final class MysqlServer {
+public final class MysqlServer implements DatabaseServer {
     private static final Path MYSQL = Path.of("/usr/local/lib/mysql/bin/mysqld");
     private static final Path MARIADB = Path.of("/usr/sbin/mariadbd");
     private static final Map<Path, MysqlServer> SHARED = new ConcurrentHashMap<>();
@@ -34,15 +34,23 @@ public final class MysqlServer {
 
     private final Path program;
     private final Path folder = Files.createTempDirectory("mysql");
-    private final int port = TestSocketUtils.findAvailableTcpPort();
+    private final int port;
+    private final List<String> launcher;
     private Process process;
 
     private MysqlServer(Path program) throws IOException {
+        this(program, List.of(), TestSocketUtils.findAvailableTcpPort());
+    }
+
+    private MysqlServer(Path program, List<String> launcher, int port) throws IOException {
         this.program = program;
-        Files.writeString(folder.resolve("init.sql"), """
-                CREATE USER IF NOT EXISTS %1$s@'127.0.0.1' IDENTIFIED BY '%2$s';
-                GRANT ALL ON *.* TO %1$s@'127.0.0.1' WITH GRANT OPTION;
-                """.formatted(USER, PASSWORD));
+        this.launcher = launcher;
+        this.port = port;
+        Files.writeString(
+                folder.resolve("init.sql"), """
+                CREATE USER IF NOT EXISTS %1$s@'%3$s' IDENTIFIED BY '%2$s';
+                GRANT ALL ON *.* TO %1$s@'%3$s' WITH GRANT OPTION;
+                """.formatted(USER, PASSWORD, launcher.isEmpty() ? "127.0.0.1" : "%"));
         process = isMysql()
                 ? launch(program, "--initialize-insecure")
                 : launch(Path.of("/usr/bin/mariadb-install-db"), "--skip-test-db");
@@ -59,6 +67,15 @@ public final class MysqlServer {
     /** The MariaDB of this JVM. Tests are skipped if it is not installed. */
     public static MysqlServer mariadb() {
         return shared(MARIADB, "needs Debian's packages mariadb-server-core and mariadb-client-core");
+    }
+
+    /**
+     * Starts another MySQL, on the usual port of all addresses of a network namespace.
+     *
+     * @param launcher the words that run a command in that namespace
+     */
+    public static MysqlServer in(List<String> launcher) throws IOException {
+        return new MysqlServer(MYSQL, launcher, 3306);
     }
 
     private static MysqlServer shared(Path program, String need) {
@@ -79,13 +96,14 @@ public final class MysqlServer {
     }
 
     /** Starts it, or continues it after {@link #freeze}. */
+    @Override
     public void start() {
         if (process.isAlive()) {
             signal("CONT");
             return;
         }
         List<String> options = new ArrayList<>(List.of(
-                "--bind-address=127.0.0.1",
+                "--bind-address=" + (launcher.isEmpty() ? "127.0.0.1" : "0.0.0.0"),
                 "--port=" + port,
                 "--socket=" + folder.resolve("socket"),
                 "--init-file=" + folder.resolve("init.sql"),
@@ -99,7 +117,15 @@ public final class MysqlServer {
         await().atMost(TIMEOUT)
                 .failFast(() -> assertThat(process.isAlive()).as(this::log).isTrue())
                 .ignoreExceptions()
-                .untilAsserted(() -> PostgresqlServer.execute(url(""), "SELECT 1"));
+                .untilAsserted(this::assertReady);
+    }
+
+    private void assertReady() {
+        if (launcher.isEmpty()) {
+            PostgresqlServer.execute(url(""), "SELECT 1");
+        } else {
+            assertThat(log()).contains("ready for connections");
+        }
     }
 
     /** Ends it as a crash would. It loses no commit. */
@@ -127,9 +153,10 @@ public final class MysqlServer {
                 executable.toString(),
                 "--no-defaults",
                 "--user=" + System.getProperty("user.name"),
-                "--datadir=" + folder.resolve("data"),
+                "--datadir=" + data(),
                 "--innodb-flush-log-at-trx-commit=2",
                 "--innodb-use-native-aio=OFF"));
+        command.addAll(0, launcher);
         command.addAll(List.of(options));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -141,7 +168,18 @@ public final class MysqlServer {
         return contentOf(folder.resolve("log").toFile());
     }
 
-    private void delete() {
+    @Override
+    public Path data() {
+        return folder.resolve("data");
+    }
+
+    @Override
+    public void stop() {
+        kill();
+    }
+
+    @Override
+    public void delete() {
         kill();
         FileSystemUtils.deleteRecursively(folder.toFile());
     }

@@ -27,7 +27,7 @@ import org.springframework.util.function.ThrowingSupplier;
  * A real PostgreSQL as a process on loopback, from Debian's package {@code postgresql}, in a temporary folder. The first test that
  * needs it starts it; it ends with the JVM.
  */
-public final class PostgresqlServer {
+public final class PostgresqlServer implements DatabaseServer {
     public static final String USER = "dispatch";
     public static final String PASSWORD = "sesame";
 
@@ -207,6 +207,7 @@ public final class PostgresqlServer {
     }
 
     /** Starts it, or continues it after a signal. */
+    @Override
     public void start() {
         if (Files.exists(data.resolve("postmaster.pid"))) {
             signal("CONT");
@@ -220,7 +221,7 @@ public final class PostgresqlServer {
         run(command);
     }
 
-    /** Ends all connections at once. */
+    @Override
     public void stop() {
         run(command("pg_ctl", "stop", "-m", "immediate", "-w"));
     }
@@ -247,7 +248,12 @@ public final class PostgresqlServer {
         return Long.parseLong(lines.findFirst().orElseThrow());
     }
 
-    /** Stops it if it runs, and deletes its files. */
+    @Override
+    public Path data() {
+        return data;
+    }
+
+    @Override
     public void delete() {
         if (Files.exists(data.resolve("postmaster.pid"))) {
             stop();

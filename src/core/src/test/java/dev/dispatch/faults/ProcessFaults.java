@@ -1,0 +1,135 @@
+package dev.dispatch.faults;
+
+import static dev.dispatch.faults.Row.Time.AFTER_ENGINE_START;
+import static dev.dispatch.faults.Row.Time.GOES_ON;
+import static dev.dispatch.faults.Row.Time.WHOLE;
+import static dev.dispatch.faults.Run.AFTER_KILL;
+import static dev.dispatch.faults.Run.AFTER_SILENCE;
+import static dev.dispatch.faults.Run.NO_WAIT;
+import static dev.dispatch.faults.Run.PAST_DEATH_MILLIS;
+import static dev.dispatch.faults.Run.RECOVERY;
+import static dev.dispatch.faults.Run.holdUntil;
+import static dev.dispatch.faults.Run.hosts;
+import static java.lang.System.currentTimeMillis;
+
+import dev.dispatch.faults.FaultyConnection.Fault;
+import java.io.IOException;
+import java.util.List;
+
+/** Kills, freezes, starts and stops instances. */
+record ProcessFaults(Run run, Cluster cluster, Row row) {
+    void killOne() throws IOException {
+        killAndRestart(run.victims(1), AFTER_KILL);
+    }
+
+    void killMajority() throws IOException {
+        killAndRestart(run.majority(), RECOVERY);
+    }
+
+    private void killAndRestart(List<Instance> victims, int limit) throws IOException {
+        long fault = kill(victims);
+        run.wentOnAfter(run.awaitGoingOn(fault, List.of(cluster.instances())) - fault, limit);
+        long restart = currentTimeMillis();
+        cluster.start(hosts(victims));
+        row.add(WHOLE, cluster.awaitWhole() - restart);
+    }
+
+    private long kill(List<Instance> victims) throws IOException {
+        run.lose(victims);
+        cluster.kill(victims);
+        return victims.stream().mapToLong(Instance::endedAt).max().orElseThrow();
+    }
+
+    /** On new addresses, nothing shows that the old instances are dead: their hosts are gone. */
+    void restartAll(boolean keepsAddresses) throws IOException {
+        List<Instance> victims = cluster.instances();
+        long fault = kill(victims);
+        if (keepsAddresses) {
+            cluster.start(hosts(victims));
+        } else {
+            for (Instance victim : victims) {
+                cluster.network().unplug(victim.host());
+            }
+            cluster.start(victims.size());
+        }
+        awaitColdStart(fault, keepsAddresses ? NO_WAIT : RECOVERY);
+    }
+
+    /** After a graceful stop of all. */
+    void startTogether() throws IOException {
+        List<Instance> stopped = cluster.instances();
+        cluster.stop(stopped);
+        long start = currentTimeMillis();
+        cluster.start(stopped.size());
+        awaitColdStart(start, NO_WAIT);
+    }
+
+    private void awaitColdStart(long start, int limit) throws IOException {
+        run.allowSilence();
+        row.add(WHOLE, cluster.awaitWhole() - start);
+        long goesOn = run.awaitGoingOn(start, List.of(cluster.instances()));
+        long engine = cluster.instances().stream()
+                .mapToLong(Instance::engineStartedAt)
+                .min()
+                .orElseThrow();
+        row.add(GOES_ON, goesOn - start);
+        row.add(AFTER_ENGINE_START, goesOn - engine, limit);
+    }
+
+    /** Like Kubernetes, stops an old instance as soon as a new one is ready, and starts the next one beside it. */
+    void replace(List<Instance> victims) throws IOException {
+        long start = currentTimeMillis();
+        for (Instance old : victims) {
+            Instance fresh = cluster.start(cluster.network().add());
+            cluster.await(fresh + " was ready", fresh::isReady);
+            cluster.stop(List.of(old));
+            cluster.network().unplug(old.host());
+        }
+        row.add(WHOLE, cluster.awaitWhole() - start);
+    }
+
+    void deploy() throws IOException {
+        replace(cluster.instances());
+    }
+
+    /** Too short for the others to notice. */
+    void freezeBriefly() throws IOException {
+        Instance victim = run.victim();
+        long fault = cluster.note("Freezing " + victim);
+        victim.freeze();
+        holdUntil(fault + 2_500);
+        thaw(victim);
+    }
+
+    /** Until the others could take the instance for dead. */
+    void freezeLong() throws IOException {
+        Instance victim = run.victim();
+        holdUntil(freezeUntilTakeover(victim) + PAST_DEATH_MILLIS);
+        thaw(victim);
+    }
+
+    /** The frozen instance holds the locks of a save, and sends its commit after the takeover. */
+    void freezeInCommit() throws IOException {
+        Instance victim = run.victim();
+        victim.ask("inject " + Fault.SUSPENDED);
+        freezeUntilTakeover(victim);
+        var unused = victim.send("resume");
+        thaw(victim);
+    }
+
+    private long freezeUntilTakeover(Instance victim) throws IOException {
+        victim.freeze();
+        long fault = cluster.note("Froze " + victim);
+        run.wentOnAfter(
+                run.awaitGoingOn(fault + Turns.GRACE_MILLIS, List.of(run.without(List.of(victim)))) - fault,
+                AFTER_SILENCE);
+        cluster.turns().endAll(victim, fault);
+        return fault;
+    }
+
+    private void thaw(Instance victim) throws IOException {
+        long thawed = cluster.note("Thawing");
+        victim.thaw();
+        row.add(WHOLE, cluster.awaitWhole() - thawed, RECOVERY);
+    }
+}

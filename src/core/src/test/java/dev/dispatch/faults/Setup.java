@@ -1,0 +1,44 @@
+package dev.dispatch.faults;
+
+import dev.dispatch.testing.DatabaseServer;
+import dev.dispatch.testing.MysqlServer;
+import dev.dispatch.testing.PostgresqlServer;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The database of a cluster, the number of its instances, and their arguments. */
+record Setup(Database database, int instances, List<String> settings) {
+    static final List<Setup> MATRIX = Stream.of(5, 3, 2)
+            .flatMap(instances ->
+                    Stream.of(Database.values()).map(database -> new Setup(database, instances, List.of())))
+            .toList();
+
+    enum Database {
+        POSTGRESQL("jdbc:postgresql://%s/postgres"),
+        MYSQL("jdbc:mysql://%s/ledgers?createDatabaseIfNotExist=true&allowPublicKeyRetrieval=true");
+
+        private final String url;
+
+        Database(String url) {
+            this.url = url;
+        }
+
+        DatabaseServer start(Network.Host host) throws IOException {
+            return this == MYSQL ? MysqlServer.in(host.launcher()) : PostgresqlServer.in(host.launcher());
+        }
+
+        String url(Network.Host host) {
+            return url.formatted(host.address());
+        }
+    }
+
+    static Setup postgresql(int instances, String... settings) {
+        return new Setup(Database.POSTGRESQL, instances, List.of(settings));
+    }
+
+    String title() {
+        return database.name().toLowerCase(Locale.ROOT) + "-" + instances;
+    }
+}
