@@ -1,42 +1,102 @@
 package dev.dispatch.engine.turn;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /** The command line of the simulator of workers, {@code bin/simulate --workers}. */
 @SuppressWarnings("SystemOut") // a command line tool
 final class SimulateWorkers {
+
+    private static final int MAX_SEARCH = 2_000;
+
     private SimulateWorkers() {}
 
     public static void main(String[] arguments) {
+        // Only one thread runs at a time, and a second carrier would slow each switch down
+        System.setProperty("jdk.virtualThreadScheduler.parallelism", "1");
         List<String> options = List.of(arguments);
-        int seed = options.indexOf("--seed");
-        if (seed >= 0) {
-            String violation = WorkerSimulation.violation(
-                    Long.parseLong(options.get(seed + 1)), options.contains("--trace") ? System.out::println : null);
-            System.out.println(violation == null ? "no violation" : violation);
-            System.exit(violation == null ? 0 : 1);
-        }
-        int time = options.indexOf("--for");
-        System.exit(run(Duration.parse("PT" + (time >= 0 ? options.get(time + 1) : "20s"))) ? 0 : 1);
+        System.exit((options.contains("--test-the-tester") ? findPlantedBugs() : run(options)) ? 0 : 1);
     }
 
-    /** Runs new schedules until the time is over or ten have failed. Returns whether all pass. */
-    private static boolean run(Duration time) {
+    private static Optional<String> value(List<String> options, String name) {
+        return options.stream()
+                .dropWhile(option -> !option.equals(name))
+                .skip(1)
+                .findFirst();
+    }
+
+    /** Returns whether all schedules pass. */
+    private static boolean run(List<String> options) {
+        Optional<Long> seed = value(options, "--seed").map(Long::valueOf);
+        Optional<Long> count = value(options, "--schedules").map(Long::valueOf).or(() -> seed.map(any -> 1L));
+        long nanos = value(options, "--for")
+                .map(time -> Duration.parse("PT" + time).toNanos())
+                .orElse(count.isPresent() ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(20));
+        long first = seed.orElseGet(() -> new Random().nextLong());
         long start = System.nanoTime();
-        long firstSeed = new Random().nextLong();
-        long seed = firstSeed;
+        long done = 0;
         int violations = 0;
-        for (; System.nanoTime() - start < time.toNanos() && violations < 10; seed++) {
-            String violation = WorkerSimulation.violation(seed, null);
-            if (violation != null) {
+        for (; done < count.orElse(Long.MAX_VALUE) && System.nanoTime() - start < nanos; done++) {
+            WorkerSimulation simulation = new WorkerSimulation(
+                    first + done, PlantedBug.NONE, options.contains("--trace") ? System.out::println : null);
+            Throwable failure = simulation.run();
+            if (failure != null) {
                 violations++;
-                System.out.printf(Locale.ROOT, "seed %d: %s%n", seed, violation);
+                System.out.printf(
+                        Locale.ROOT,
+                        "seed %d, %s, %s: %s%n",
+                        first + done,
+                        simulation.scenario.mode(),
+                        simulation.faults.injected,
+                        explain(failure));
             }
         }
-        System.out.printf(Locale.ROOT, "%,d schedules, %d violations%n", seed - firstSeed, violations);
+        System.out.printf(
+                Locale.ROOT,
+                "%,d schedules in %d s, %d violations%n",
+                done,
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start),
+                violations);
         return violations == 0;
+    }
+
+    /** Returns whether each bug breaks its invariant. */
+    private static boolean findPlantedBugs() {
+        boolean areFound = true;
+        for (PlantedBug bug : EnumSet.complementOf(EnumSet.of(PlantedBug.NONE))) {
+            OptionalLong seed = find(bug);
+            areFound &= seed.isPresent();
+            System.out.println(bug
+                    + (seed.isPresent()
+                            ? " breaks " + bug.breaks + " with seed " + seed.getAsLong()
+                            : " is not found"));
+        }
+        return areFound;
+    }
+
+    /** The first seed that breaks the invariant with the bug, and passes without the bug. */
+    static OptionalLong find(PlantedBug bug) {
+        return LongStream.iterate(1, seed -> seed + 1)
+                .filter(seed -> bug.mayShowIn(Scenario.of(new SplittableRandom(seed))))
+                .limit(MAX_SEARCH)
+                .filter(seed -> new WorkerSimulation(seed, bug, null).run() instanceof Invariant.Violation violation
+                        && violation.invariant == bug.breaks)
+                .filter(seed -> new WorkerSimulation(seed, PlantedBug.NONE, null).run() == null)
+                .findFirst();
+    }
+
+    private static String explain(Throwable failure) {
+        return failure instanceof Invariant.Violation
+                ? String.valueOf(failure.getMessage())
+                : failure + " at " + Arrays.toString(failure.getStackTrace());
     }
 }

@@ -6,48 +6,56 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** An answer for which an instance waits in virtual time. */
+/** An answer for which an instance waits in virtual time. The wait never ends if the instance crashes. */
 final class SimulatedAnswer<T extends @Nullable Object> extends CompletableFuture<T> {
-    private final VirtualTime time;
+
+    /** A stack trace for each timeout would take most of the time of a simulation. */
+    @SuppressWarnings("StaticAssignmentOfThrowable")
+    private static final TimeoutException TIMEOUT = new TimeoutException();
+
     private final SimulatedInstance instance;
 
-    SimulatedAnswer(VirtualTime time, SimulatedInstance instance) {
-        this.time = time;
+    SimulatedAnswer(SimulatedInstance instance) {
         this.instance = instance;
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new SimulatedAnswer<>(time, instance);
+        return new SimulatedAnswer<>(instance);
     }
 
     @Override
     public CompletableFuture<T> orTimeout(long timeout, TimeUnit unit) {
-        instance.after(unit.toMillis(timeout), () -> completeExceptionally(new TimeoutException()));
+        instance.after(unit.toMillis(timeout), () -> completeExceptionally(TIMEOUT));
         return this;
     }
 
-    /** Waits for ever if the instance has ended. */
     @Override
     public T join() {
-        if (!isDone()) {
-            time.await(done -> {
-                var unused = whenComplete((value, failure) -> instance.after(0, done));
-            });
+        while (!isDone()) {
+            await(60_000);
         }
         return super.join();
     }
 
-    /** Throws a {@link CancellationException} if the instance has stopped. */
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        await(unit.toMillis(timeout));
         if (!isDone()) {
-            time.await(done -> {
-                time.briefly(unit.toMillis(timeout), done);
-                var unused = whenComplete((value, failure) -> done.run());
+            throw TIMEOUT;
+        }
+        return super.get();
+    }
+
+    private void await(long millis) {
+        if (!isDone()) {
+            instance.time.await(done -> {
+                instance.after(millis, done);
+                var unused = handle((value, failure) -> {
+                    done.run();
+                    return value;
+                });
             });
         }
-        instance.awaitRunning();
-        return super.get(0, unit);
     }
 }

@@ -1,18 +1,13 @@
 package dev.dispatch.engine.turn;
 
-import static dev.dispatch.engine.turn.WorkerInvariants.task;
-
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
-import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayList;
@@ -20,16 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
-/** One call of the real {@link KindWorkers} and {@link RosterClient} at a center. */
+/** One call of the real {@link KindWorkers} at an instance, and what came of it. */
 final class SimulatedClient implements RosterAccess {
-    enum Call {
+
+    enum Method {
         ENLIST,
         UPDATE,
         RUN,
@@ -40,88 +32,122 @@ final class SimulatedClient implements RosterAccess {
         REVIEW
     }
 
+    final Method method;
+
+    /** The states that the call has tried to set. An update tries again after a conflict. */
+    final List<Origin> states = new ArrayList<>();
+
+    boolean isAcknowledged;
+    boolean answer;
+
+    /** Whether its exception says that nothing has changed. */
+    boolean isRefused;
+
     private final WorkerSimulation world;
-    private final VirtualTime time;
-    private final SimulatedInstance center;
-    private final RosterClient client;
-    private final Workers<State> workers;
+    private final SimulatedInstance instance;
+    private final Role role;
+    private final long beganAt;
+    private boolean hasEnded;
+    private boolean wasInOutage;
     private int commands;
-    private int underWay;
 
-    /** Of the last command that was answered; see {@link SimulatedCluster#submit}. */
-    private long asOf;
-
-    @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the stub returns them
-    SimulatedClient(WorkerSimulation world, SimulatedInstance center) {
+    SimulatedClient(WorkerSimulation world, SimulatedInstance instance, Method method, Role role) {
         this.world = world;
-        this.time = world.time;
-        this.center = center;
-        Function<Object[], ?> submit = call -> call[0] instanceof Integer key
-                ? submit(key, (RosterCommand<?>) call[1])
-                : ask(((Set<Integer>) call[0]).iterator().next(), (RosterQuery<?>) call[1]);
-        this.client = center.client(Stubs.of(Rosters.class, Map.of("areStored", none -> true, "submit", submit)));
-        this.workers = new KindWorkers<>(center.kind, this, center.clock);
+        this.instance = instance;
+        this.method = method;
+        this.role = role;
+        this.beganAt = world.time.now();
     }
 
-    /** Makes a call, and tells the invariants what its answer promises. */
-    void call(Call call, Role role) {
-        String name = role.name();
-        world.log("%s calls %s of %s", center, call, name);
-        var answered = world.invariants.called(center.side, name, call);
+    /** Blocks until the call has ended. */
+    void run() {
+        world.log("%s calls %s of %s", instance, method, role);
+        boolean mustSucceed = world.progress.mustServe(instance);
         try {
-            Predicate<WorkerSnapshot> holds = make(call, role);
-            world.log("%s has made %s of %s%s", center, call, name, holds == null ? ", without a promise" : "");
-            if (holds != null) {
-                answered.accept(holds, asOf);
-            }
-        } catch (NoSuchElementException | CancellationException | WorkersUnavailableException e) {
-            time.requireRunning();
-            world.log("%s fails to make %s of %s: %s", center, call, name, e);
+            answer = make(new KindWorkers<>(instance.kind, this, instance.clock), role.name());
+            isAcknowledged = true;
+            wasInOutage = world.outageReportedAt >= beganAt;
+            world.log("%s has made %s", instance, this);
+        } catch (NoSuchElementException | WorkersUnavailableException e) {
+            isRefused = String.valueOf(e.getMessage()).endsWith("the call is refused");
+            world.log("%s fails to make %s: %s", instance, this, e.getMessage());
+            world.require(
+                    Invariant.CALL_SUCCEEDS,
+                    !mustSucceed || instance.isLeaving || e instanceof NoSuchElementException,
+                    () -> this + ": " + e.getMessage());
         }
-        time.sleepUntil(() -> underWay == 0); // a command that was given up must not overtake the next call
-        world.invariants.callEnded(name);
+        hasEnded = true;
     }
 
-    /** Returns what holds for the worker from now on; null if the answer promises nothing. */
-    private @Nullable Predicate<WorkerSnapshot> make(Call call, Role role) {
-        String name = role.name();
-        return switch (call) {
-            case ENLIST -> workers.enlist(name, world.workers.first(center, role)) ? worker -> true : null;
+    private boolean make(Workers<State> workers, String name) {
+        return switch (method) {
+            case ENLIST -> workers.enlist(name, tried(world.workers.first(instance, role)));
             case UPDATE -> {
-                List<Origin> tried = new ArrayList<>();
-                Origin updated = world.workers.origin(workers.update(name, state -> updated(state, tried)));
-                yield worker -> world.workers.origin(task(worker).state()).follows(updated);
+                workers.update(name, state -> tried(world.workers.updated(state)));
+                yield true;
             }
-            case RUN -> nothing(role != Role.CRON && workers.run(name)); // it would replace a time of cron
-            case PAUSE -> workers.pause(name) ? worker -> task(worker).paused() : null;
-            case RESUME -> nothing(workers.resume(name));
-            case TERMINATE -> workers.terminate(name) ? worker -> false : null;
+            case RUN -> role != Role.CRON && workers.run(name); // it would replace a time of cron
+            case PAUSE -> workers.pause(name);
+            case RESUME -> workers.resume(name);
+            case TERMINATE -> workers.terminate(name);
             case REVIEW -> {
-                new ScheduleReview<>(center.kind, this, center.clock)
-                        .run(Set.of(key(name)), center.process, List.of(center.process));
-                yield null;
+                new ScheduleReview<>(instance.kind, this, instance.clock)
+                        .run(Set.of(key(name)), instance.process, List.of(instance.process));
+                yield true;
             }
         };
     }
 
-    /** A call may try its change again, but not on a state that has it. */
-    private State updated(State before, List<Origin> tried) {
-        world.invariants.require(
-                Invariant.UPDATE_TAKES_EFFECT_ONCE,
-                !world.hasQuorum || tried.stream().noneMatch(world.workers.origin(before)::follows),
-                () -> before + " is updated again by the same call");
-        State after = world.workers.updated(before);
-        tried.add(world.workers.origin(after));
-        return after;
+    private State tried(State state) {
+        states.add(world.workers.origin(state));
+        return state;
     }
 
-    private static @Nullable Predicate<WorkerSnapshot> nothing(boolean unusedAnswer) {
-        return null;
+    Origin state() {
+        return states.get(states.size() - 1);
+    }
+
+    boolean isRunning() {
+        return !hasEnded && instance.isAlive;
+    }
+
+    /** Whether the call is acknowledged, and must stay despite the faults so far. */
+    boolean isBinding() {
+        return isAcknowledged && world.guarantees.keepsCall(role.name(), wasInOutage);
+    }
+
+    @Override
+    public int sum(Map<Integer, ? extends RosterCommand<Integer>> sent) {
+        commands++;
+        return use(() -> instance.calls.sum(sent));
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        if (commands > 0) {
+            instance.sleep(Math.min(200, 4 << Math.min(8, commands)));
+        }
+        return use(() -> instance.calls.query(keys, query));
+    }
+
+    /** Does what {@link ClusterRosters} does, without its lock. */
+    private <T> T use(Supplier<T> request) {
+        if (instance.refusesCalls || instance.isSuspended()) {
+            throw new WorkersUnavailableException("This instance stops, or was frozen", null);
+        }
+        instance.runningCalls++;
+        try {
+            return request.get();
+        } finally {
+            instance.runningCalls--;
+            LockSupport.unpark(
+                    Thread.currentThread()); // an update pauses in virtual time instead, before its next query
+        }
     }
 
     @Override
     public Set<Integer> keys() {
-        throw new UnsupportedOperationException();
+        return world.keys;
     }
 
     @Override
@@ -130,38 +156,18 @@ final class SimulatedClient implements RosterAccess {
     }
 
     @Override
-    public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> sent) {
-        center.awaitRunning();
-        if (center.isSuspended()) {
-            throw new CancellationException();
-        }
-        Map<Integer, R> answers = client.execute(sent);
-        commands++;
-        LockSupport.unpark(Thread.currentThread()); // an update pauses in virtual time instead, before its next query
-        return answers;
-    }
-
-    @Override
-    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-        if (commands > 0) {
-            time.sleep(Math.min(200, 1 << Math.min(8, commands)));
-        }
-        center.awaitRunning();
-        return client.query(keys, query);
-    }
-
-    private CompletableFuture<Map<Integer, ?>> ask(int key, RosterQuery<?> query) {
-        return submit(key, query).thenApply(answer -> answer == null ? Map.of() : Map.of(key, answer));
-    }
-
-    private CompletableFuture<?> submit(int key, RosterCommand<?> command) {
-        underWay++;
-        return center.submit(key, command, at -> asOf = command instanceof RosterQuery ? asOf : at)
-                .whenComplete((answer, failure) -> underWay--);
-    }
-
-    @Override
     public LocatedWorker locate(WorkerSnapshot worker) {
-        return new LocatedWorker(worker, center.id, "");
+        return new LocatedWorker(worker, instance.member.id, "");
+    }
+
+    @Override
+    public String toString() {
+        return "%s of %s %s at %,d ms: %s"
+                .formatted(
+                        method,
+                        role,
+                        states.isEmpty() ? "" : state(),
+                        beganAt - VirtualTime.START,
+                        isAcknowledged ? answer : isRefused ? "refused" : "unknown");
     }
 }

@@ -1,259 +1,172 @@
 package dev.dispatch.engine.turn;
 
-import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.cluster.Mandate;
 import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.ClusterWatch;
+import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.RosterMerges;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.RosterQuery.Sweep;
-import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.registry.protocol.WorkerCommand.ExchangeTurns;
-import dev.dispatch.engine.registry.protocol.WorkerCommand.HandOut;
-import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.registry.StoredCalls;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerRoster;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.store.OutboxRelay;
-import dev.dispatch.engine.turn.SimulatedCluster.Side;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
-import dev.dispatch.testing.TestSettings;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.LongConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A process with a real {@link TurnLoop}. It stops as {@link KindRunner} does. */
+/** A process with a real {@link TurnLoop}. It starts and stops as an application does. */
 final class SimulatedInstance {
-    private static final DispatchProperties DEFAULTS = TestSettings.of();
-    private static final DispatchProperties STORED =
-            TestSettings.of("dispatch.store.acknowledge=stored", "dispatch.store.file=unused");
 
     private static final long DRAIN_MILLIS = 10_000;
     private static final long INTERRUPTION_MILLIS = 2_000;
 
+    /** Longer than in the product, because each poll takes real time. Events wake the loops anyway. */
+    private static final long POLL_MILLIS = 300;
+
+    final VirtualTime time;
+    final int number;
+
+    /** Faults of the network strike hosts. A new instance can take the host, and so the address, of one that has ended. */
+    final int host;
+
     final UUID process;
-    final WorkerKind<State> kind;
-    final long startedAt;
 
     /** Seconds ahead or behind, in some schedules. */
     final InstantSource clock;
 
-    /** A new one after a merge. */
-    UUID id;
+    final WorkerKind<State> kind;
+    final HazelcastInstance hazelcast;
+    final RosterClient client;
+    final RosterAccess calls;
+    final SimulatedMerges merges;
 
-    Side side;
-
-    /** Null in a schedule without a quorum. */
-    @Nullable
-    SimulatedQuorum quorum;
-
+    SimulatedMember member;
+    Set<UUID> processes = Set.of();
     boolean isAlive = true;
     boolean isLeaving;
     boolean hasDrained;
-    boolean isStopped;
+    boolean refusesCalls;
+    int runningCalls;
     long frozenUntil;
+
+    /** Stands for the {@link FreezeDetector} of an instance without a store. */
     long suspendedUntil;
 
-    /** How often it has rejoined another side. */
-    int merges;
-
     private final WorkerSimulation world;
-    private final VirtualTime time;
+    private final @Nullable SimulatedStore store;
+    private final ClusterWatch watch;
     private final TurnLoop<State> loop;
     private final SimulatedThread stepping;
     private final SimulatedThread watching;
 
-    /** By token, as {@link SimulatedCluster#submit} tells it. */
-    private final Map<Long, Long> handedOutAt = new HashMap<>();
-
-    SimulatedInstance(WorkerSimulation world, Side side) {
+    SimulatedInstance(WorkerSimulation world, int number, int host) {
         this.world = world;
         this.time = world.time;
-        this.side = side;
-        this.startedAt = time.now();
+        this.number = number;
+        this.host = host;
         this.process = world.newId();
-        this.id = world.newId();
-        int skew = world.random.nextInt(world.skewMillis + 1) - world.skewMillis / 2;
-        this.clock = () -> Instant.ofEpochMilli(time.now() + skew);
-        this.kind = world.workers.kind(this);
-        this.stepping = new SimulatedThread(time, this::after, this::step);
-        Rosters rosters = Stubs.of(
-                Rosters.class,
-                Map.of(
-                        "own", none -> own(),
-                        "sweep", none -> sweep(),
-                        "exchange",
-                                call -> exchange((Integer) call[0], (Exchange) call[1], (Exchange.Watcher) call[2])));
-        ClusterWatch cluster = new ClusterWatch(client(rosters), clock, this::isSuspended);
-        this.watching =
-                new SimulatedThread(time, this::after, () -> isStopped ? DRAIN_MILLIS : Math.max(50, cluster.step()));
-        this.loop = new TurnLoop<>(
+        int skew = world.random.nextInt(world.scenario.skewMillis() + 1) - world.scenario.skewMillis() / 2;
+        clock = () -> Instant.ofEpochMilli(time.now() + skew);
+        kind = world.workers.kind(this);
+        member = new SimulatedMember(world, this);
+        merges = new SimulatedMerges(world, this);
+        store = world.scenario.hasStore() ? new SimulatedStore(world, this) : null;
+        SimulatedAdapters adapters = new SimulatedAdapters(world, this);
+        hazelcast = adapters.hazelcast();
+        client = adapters.client();
+        calls = store == null ? client : new StoredCalls(kind.name(), client, store.acknowledgments);
+        watch = new ClusterWatch(client, clock, this::isSuspended);
+        watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
+        loop = new TurnLoop<>(
                 kind,
-                client(rosters),
-                cluster,
-                () -> {},
+                client,
+                watch,
+                store,
                 clock,
                 thread -> spawn(world.random.nextInt(3), thread),
                 List.of(),
                 null,
                 new KindMetrics(Meters.NONE, kind, () -> WorkerRoster.Count.NONE),
-                failure -> {
-                    if (!(failure instanceof TimeoutException)) {
-                        time.fail(failure);
-                    }
-                });
+                world::handle);
+        stepping = new SimulatedThread(
+                time, this::after, () -> Math.max(loop.step(), permit().isGranted() ? 0 : POLL_MILLIS));
+    }
+
+    /** Joins the cluster of any of these instances, or founds one. */
+    void start(List<SimulatedInstance> known) {
         loop.simulate(stepping::wake);
-        cluster.subscribe(loop::noticeChange);
-    }
-
-    /** Expected when it is a member. */
-    void start() {
-        quorum = world.hasQuorum ? new SimulatedQuorum(world, this) : null;
-        world.store.start(this);
-        loop.takeTurns();
-        watching.wake();
-    }
-
-    private long step() {
-        return isStopped ? DRAIN_MILLIS : loop.step();
-    }
-
-    /** A frozen instance is not asked, as it would notice the freeze too late. */
-    Mandate mandate() {
-        return quorum == null ? Mandate.ALWAYS : responds() ? quorum.mandate() : Mandate.PENDING;
-    }
-
-    void lost(SimulatedInstance other) {
-        if (quorum != null) {
-            quorum.lost(other);
+        watch.subscribe(loop::noticeChange);
+        world.cluster.join(member, known);
+        if (store == null) {
+            new SimulatedThread(time, this::after, merges::search).wake();
+        } else {
+            store.gate.subscribe(watching::wake);
+            store.start(watch);
         }
+        loop.takeTurns();
+    }
+
+    SimulatedStore store() {
+        return Objects.requireNonNull(store);
+    }
+
+    Permit permit() {
+        return store == null ? Permit.ALWAYS : store.permit();
     }
 
     boolean isSuspended() {
-        return time.now() < suspendedUntil;
+        return store == null && time.now() < suspendedUntil;
     }
 
-    boolean isMerging() {
-        return isAlive
-                && (!world.cluster.sides.contains(side)
-                        || world.cluster.merging.stream().anyMatch(merge -> merge.from() == this));
+    boolean asksForPromotion() {
+        return !isLeaving && permit().isGranted();
     }
 
-    RosterClient client(Rosters rosters) {
-        LocalInstance self = Stubs.of(LocalInstance.class, Map.of("id", none -> id, "city", none -> ""));
-        Instances centers = Stubs.of(
-                Instances.class,
-                Map.of(
-                        "self",
-                        none -> self,
-                        "host",
-                        none -> "",
-                        "hostOf",
-                        city -> city[0],
-                        "process",
-                        none -> process,
-                        "processes",
-                        none -> side.processes,
-                        "present",
-                        none -> side.peers.keySet(),
-                        "isOutnumbered",
-                        none -> side.isOutnumbered && !side.isUnaware,
-                        "mandate",
-                        none -> mandate(),
-                        "areEnough",
-                        none -> true));
-        return new RosterClient(
-                rosters,
-                centers,
-                Stubs.of(RosterMerges.class, Map.of("inProgress", none -> isMerging(), "started", none -> merges)),
-                world.acknowledgesStored ? STORED : DEFAULTS,
-                time::nanos,
-                nanos -> {
-                    time.sleep(5 * TimeUnit.NANOSECONDS.toMillis(nanos)); // each retry takes real time
-                    awaitRunning();
-                });
+    void noticeView() {
+        processes = member.view.members().stream()
+                .map(each -> each.instance.process)
+                .collect(Collectors.toSet());
+        merges.noticeView(member.view);
+        if (store != null) {
+            store.noticeView(member.view);
+        }
+        watching.wake();
     }
 
-    /** Its kind, for the relay of the outbox. */
-    OutboxRelay.Kind relayed(Rosters rosters) {
-        RosterClient client = client(rosters);
-        return new RelayedKind<>(new KindWorkers<>(kind, client, clock), client, this::isSuspended);
+    /** Replaces the member by an empty lite one, which joins through the known instances. */
+    void reset(Predicate<SimulatedInstance> isKnown, Runnable done) {
+        after(world.random.nextInt(100), () -> {
+            SimulatedMember former = member;
+            if (former.isLeaving) {
+                return;
+            }
+            world.log("%s resets its member", this);
+            former.isAlive = false;
+            member = new SimulatedMember(world, this);
+            member.isAlive = false;
+            noticeView();
+            List.copyOf(former.invocations).forEach(each -> each.fail(new LocalMemberResetException("Reset")));
+            after(world.random.nextInt(500), () -> {
+                member.isAlive = true;
+                world.cluster.join(
+                        member, world.instances.stream().filter(isKnown).toList());
+                done.run();
+            });
+        });
     }
 
-    /** See {@link SimulatedCluster#submit}. */
-    <R extends @Nullable Object> CompletableFuture<R> submit(
-            int key, EntryProcessor<Integer, Roster, R> command, LongConsumer answered) {
-        CompletableFuture<R> answer = new SimulatedAnswer<>(time, this);
-        world.cluster.submit(
-                this,
-                key,
-                partition -> command,
-                (result, asOf) -> {
-                    answered.accept(asOf);
-                    answer.complete(result);
-                },
-                () -> answer.completeExceptionally(new IndeterminateOperationStateException("Lost")));
-        return answer;
-    }
-
-    long handedOutAt(RunningTurn<?> turn) {
-        return Objects.requireNonNull(handedOutAt.get(turn.token()));
-    }
-
-    /** The keys of the rosters that live here. */
-    Set<Integer> own() {
-        Set<Integer> own = new TreeSet<>();
-        side.partitions.stream().filter(each -> each.home == this).forEach(each -> own.add(each.key));
-        return own;
-    }
-
-    private CompletionStage<Map<Integer, SweepReport>> sweep() {
-        Map<Integer, SweepReport> reports = new HashMap<>();
-        own().forEach(key -> reports.put(key, new Sweep(id).process(side.partitions.get(key).owner)));
-        reports.values().removeIf(Objects::isNull); // not loaded yet
-        return CompletableFuture.completedFuture(reports);
-    }
-
-    private CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
-        CompletableFuture<Exchange.Answer> answer = new CompletableFuture<>();
-        HandOut[] received = new HandOut[1];
-        world.cluster.submit(
-                this,
-                key,
-                partition -> {
-                    Exchange sent = world.tamper(exchange, partition);
-                    received[0] = new HandOut(
-                            new ExchangeTurns(partition.home == this ? sent : sent.fromElsewhere(), false), watcher);
-                    return received[0];
-                },
-                (revoked, asOf) -> {
-                    Exchange.Answer given = received[0].answer(revoked);
-                    given.due()
-                            .forEach(worker -> handedOutAt.put(
-                                    WorkerInvariants.attempt(worker).token(), asOf));
-                    answer.complete(given);
-                },
-                () -> {
-                    answer.completeExceptionally(new TimeoutException());
-                });
-        return answer;
+    <R extends @Nullable Object> CompletableFuture<R> submit(int key, EntryProcessor<Integer, Roster, R> command) {
+        return new SimulatedInvocation<>(world, member, key, command).answer;
     }
 
     boolean isAwake() {
@@ -264,59 +177,72 @@ final class SimulatedInstance {
         return isAlive && isAwake();
     }
 
-    /** Blocks a caller during a freeze, and throws a {@link CancellationException} if this instance has stopped. */
-    void awaitRunning() {
-        time.sleepUntil(this::isAwake);
-        if (!isAlive || isStopped) {
-            throw new CancellationException();
-        }
-    }
-
     /** Runs an action in this process: later if it is frozen, and never if it has ended. The action must not block. */
     void after(long millis, Runnable action) {
-        time.briefly(
-                millis,
-                () -> time.when(this::isAwake, () -> {
-                    if (isAlive) {
-                        action.run();
-                    }
-                }));
-    }
-
-    /** The same for an action that may block. */
-    void spawn(long millis, Runnable action) {
-        time.after(millis, () -> {
-            time.sleepUntil(this::isAwake);
-            if (isAlive) {
+        time.briefly(millis, () -> {
+            if (responds()) {
                 action.run();
+            } else if (isAlive) {
+                after(frozenUntil - time.now() + world.random.nextInt(3), action);
             }
         });
     }
 
-    /** Shuts down gracefully, and blocks until the process has ended. */
-    void leave() {
-        isLeaving = true;
-        world.log("%s drains", this);
-        loop.endTurns();
-        if (!awaitDrained(DRAIN_MILLIS)) {
-            loop.interruptTurns();
-            awaitDrained(INTERRUPTION_MILLIS);
-        }
-        isStopped = true;
-        hasDrained = isAlive && loop.haveTurnsEnded() && !mandate().isDenied();
-        world.invariants.stopped(this);
-        world.store.flush(this);
-        if (quorum != null && isAlive) {
-            quorum.stop();
-        }
-        time.sleep(world.random.nextInt(300));
-        world.cluster.leave(this);
+    /** The same for an action that may block. */
+    void spawn(long millis, Runnable action) {
+        after(millis, () -> time.after(0, action));
     }
 
-    private boolean awaitDrained(long millis) {
+    /** Never returns if this process ends. */
+    void sleep(long millis) {
+        time.await(done -> after(millis, done));
+    }
+
+    /** Blocks until a condition holds or the time is over, and returns whether it holds. */
+    boolean await(long millis, BooleanSupplier condition) {
         long end = time.now() + millis;
-        time.sleepUntil(() -> isAwake() && (loop.haveTurnsEnded() || time.now() >= end || !isAlive));
-        return loop.haveTurnsEnded();
+        time.sleepUntil(() -> responds() && (condition.getAsBoolean() || time.now() >= end));
+        return condition.getAsBoolean();
+    }
+
+    void crash() {
+        world.log("%s crashes", this);
+        world.network.dropMessagesOf(this);
+        end();
+    }
+
+    /** Shuts down gracefully, and blocks until the process has ended. */
+    void leave() {
+        world.log("%s drains", this);
+        isLeaving = true;
+        member.isDraining = world.random.nextBoolean(); // rosters move before or after the last save
+        loop.endTurns();
+        if (!await(DRAIN_MILLIS, loop::haveTurnsEnded)) {
+            loop.interruptTurns();
+        }
+        hasDrained = await(INTERRUPTION_MILLIS, loop::haveTurnsEnded) && !permit().isDenied();
+        world.turns.drained(this);
+        refusesCalls = true;
+        time.sleepUntil(() -> responds() && runningCalls == 0);
+        stepping.stop();
+        watching.stop();
+        if (store != null) {
+            store.flush();
+        }
+        world.log("%s shuts its member down", this);
+        member.isDraining = member.isLeaving = true;
+        var unused = await(DRAIN_MILLIS, () -> !member.isAlive);
+        member.isAlive = false;
+        if (store != null) {
+            store.close();
+        }
+        world.log("%s has left", this);
+        end();
+    }
+
+    private void end() {
+        isAlive = member.isAlive = false;
+        world.instances.remove(this);
     }
 
     @Override

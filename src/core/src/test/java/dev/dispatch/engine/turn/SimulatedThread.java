@@ -11,6 +11,7 @@ final class SimulatedThread {
     private final LongSupplier task;
     private long nextAt = Roster.NEVER;
     private boolean isBusy;
+    private boolean isStopped;
 
     SimulatedThread(VirtualTime time, BiConsumer<Long, Runnable> scheduler, LongSupplier task) {
         this.time = time;
@@ -23,12 +24,21 @@ final class SimulatedThread {
         runIn(0);
     }
 
+    /** Begins no further run. */
+    void stop() {
+        isStopped = true;
+    }
+
+    boolean isBusy() {
+        return isBusy;
+    }
+
     private void runIn(long millis) {
         long at = time.now() + millis;
         if (at < nextAt) {
             nextAt = at;
             scheduler.accept(millis, () -> {
-                if (nextAt == at && !isBusy) {
+                if (nextAt == at && !isBusy && !isStopped) {
                     run();
                 }
             });

@@ -1,7 +1,8 @@
 package dev.dispatch.engine.turn;
 
+import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
+
 import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.schedule.Once;
@@ -10,7 +11,6 @@ import dev.dispatch.engine.store.OutboxRow.Operation;
 import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
-import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,22 +33,16 @@ final class SimulatedTransactions {
     private static final String ACCOUNT = "account-";
     private static final int ABSENT = -1;
 
-    /** What an account must be like, and when a transaction last set that regardless of what it was before; {@code endedBy} is the stamp of its last termination. */
-    private record Expected(int stamp, long since, int endedBy) {}
-
     private final WorkerSimulation world;
     private final VirtualTime time;
     private final Set<String> locked = new HashSet<>();
-    private final Map<String, Expected> accounts = new TreeMap<>();
 
-    /** When each mail was committed. */
-    private final Map<String, Long> mails = new TreeMap<>();
+    /** The stamp that each account must have in the end. */
+    private final Map<String, Integer> accounts = new TreeMap<>();
 
-    private final Set<String> unsavedMails = new TreeSet<>();
+    private final Set<String> mails = new TreeSet<>();
+
     private final Map<String, String> turnIds = new HashMap<>();
-
-    /** Mails whose turn was running at a split, and has not run again since. */
-    private final Set<String> cutOff = new HashSet<>();
 
     /** The least stamp of each account's next turn. */
     private final Map<String, Integer> stamps = new HashMap<>();
@@ -76,9 +71,9 @@ final class SimulatedTransactions {
         time.briefly(world.random.nextInt(2_000), () -> {
             written.forEach(this::commit);
             locked.remove(account);
-            world.cluster.active().stream()
+            world.instances.stream()
                     .filter(any -> world.random.nextBoolean())
-                    .forEach(world.store::wake);
+                    .forEach(instance -> instance.store().requestRelay());
         });
     }
 
@@ -86,8 +81,8 @@ final class SimulatedTransactions {
         rows++;
         byte[] state = SimulatedWorkers.CODEC.write(new State(Role.ONCE, rows));
         return new OutboxRow(
-                Integer.MIN_VALUE + rows,
-                new RosterId(SimulatedStore.KIND, world.key(name)),
+                rows,
+                new RosterId(SimulatedWorkers.KIND, world.key(name)),
                 operation,
                 time.now(),
                 Result.ofNew(name, state, new Once().afterEnlistment(time.now(), 0)));
@@ -95,124 +90,106 @@ final class SimulatedTransactions {
 
     private void commit(OutboxRow row) {
         String name = row.worker().name();
-        int stamp = (int) (row.id() - Integer.MIN_VALUE);
-        world.log("%s of %s with %d commits", row.operation(), name, stamp);
-        world.store.table.commit(row);
+        int stamp = (int) row.id();
+        world.log("%s of %s with #%d commits", row.operation(), name, stamp);
+        world.database.rows.outbox.put(row.id(), row);
         if (name.startsWith(MAIL)) {
-            mails.put(name, time.now());
-            unsavedMails.add(name);
+            mails.add(name);
             return;
         }
-        Expected before = accounts.getOrDefault(name, new Expected(ABSENT, time.now(), ABSENT));
+        int before = accounts.getOrDefault(name, ABSENT);
         accounts.put(
                 name,
                 switch (row.operation()) {
-                    case ENLIST ->
-                        new Expected(
-                                before.stamp() == ABSENT ? stamp : before.stamp(), before.since(), before.endedBy());
-                    case PUT -> new Expected(stamp, time.now(), before.endedBy());
+                    case ENLIST -> before == ABSENT ? stamp : before;
+                    case PUT -> stamp;
                     case RUN -> before;
-                    case TERMINATE -> new Expected(ABSENT, time.now(), stamp);
+                    case TERMINATE -> ABSENT;
                 });
     }
 
-    State turn(SimulatedInstance center, State state, RunningTurn<?> turn) {
+    State turn(SimulatedInstance instance, State state, RunningTurn<?> turn) {
         String name = turn.name();
-        world.log("%s has a turn with %d at %s", name, state.stamp(), center);
-        world.invariants.beginsOther(turn.dueAt().toEpochMilli());
-        boolean isLate = world.invariants.isLate(center, turn);
+        world.log("%s begins %s with #%d", instance, name, state.stamp());
         if (name.startsWith(MAIL)) {
-            WorkerSnapshot stored = world.store.row(name);
-            boolean isFirst = (stored == null || stored.lives())
-                    && turn.id().equals(turnIds.computeIfAbsent(name, key -> turn.id()));
-            boolean wasCutOff = !isLate && cutOff.remove(name);
-            // Two sides may run the mail, under one id
-            world.invariants.require(
-                    Invariant.COMMIT_TAKES_EFFECT_ONCE,
-                    isFirst
-                            || (turn.id().equals(turnIds.get(name))
-                                    && (isLate
-                                            || wasCutOff
-                                            || world.invariants.wasContested(Objects.requireNonNull(mails.get(name))))),
-                    () -> name + " returns");
+            require(
+                    Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE,
+                    turn.id().equals(turnIds.computeIfAbsent(name, key -> turn.id())),
+                    () -> name + " has two ids");
             turn.finish();
-        } else if (!isLate) {
+        } else {
             int before = Objects.requireNonNullElse(stamps.put(name, state.stamp()), ABSENT);
-            world.invariants.require(
-                    Invariant.COMMITS_KEEP_THEIR_ORDER,
-                    state.stamp() >= before || world.invariants.wasContested(VirtualTime.START),
-                    () -> "%s has %d after %d".formatted(name, state.stamp(), before));
+            require(
+                    Invariant.OUTBOX_KEEPS_ITS_ORDER,
+                    state.stamp() >= before || !world.guarantees.keepsAttemptsApart(name),
+                    () -> "%s has #%d after #%d".formatted(name, state.stamp(), before));
         }
-        time.sleep(world.random.nextInt(4) == 0 ? world.random.nextInt(2_000) : 0);
+        if (world.random.nextInt(4) == 0) {
+            instance.sleep(world.random.nextInt(1_000));
+        }
         return state;
     }
 
-    void split() {
-        turnIds.keySet().stream()
-                .filter(mail -> {
-                    WorkerSnapshot worker = find(mail);
-                    return worker != null && WorkerEntry.of(worker).attempt() != null;
-                })
-                .forEach(cutOff::add);
-    }
-
-    /** Rows whose effects were not saved are applied again, before their workers take a turn. */
-    void allCrashed() {
-        stamps.clear();
-        accounts.forEach((name, expected) ->
-                stamps.put(name, expected.stamp() == ABSENT ? expected.endedBy() : expected.stamp()));
+    /** The stamps in the store never fall, and a worker that has ended does not return. */
+    void saved(@Nullable WorkerSnapshot old, WorkerSnapshot row) {
+        if (old != null) {
+            int least = SimulatedWorkers.stamp(old) + (!old.lives() && row.lives() ? 1 : 0);
+            require(
+                    Invariant.OUTBOX_KEEPS_ITS_ORDER,
+                    SimulatedWorkers.stamp(row) >= least,
+                    () -> describe(old) + " became " + describe(row));
+        }
     }
 
     /** What a crash of all would leave now: each mail has either its row in the outbox or its worker. */
     void checkStore() {
-        List<String> outbox = unsavedMails.isEmpty() ? List.of() : world.store.table.outbox();
-        unsavedMails.removeIf(name -> {
-            boolean isSaved = world.store.row(name) != null;
-            world.invariants.require(
-                    Invariant.COMMIT_TAKES_EFFECT, isSaved || outbox.contains(name), () -> name + " is nowhere");
-            world.invariants.require(
-                    Invariant.COMMIT_TAKES_EFFECT_ONCE,
-                    !isSaved || !outbox.contains(name),
-                    () -> name + " is saved, and would be enlisted again");
-            return isSaved;
+        Set<String> waiting = new HashSet<>();
+        world.database
+                .rows
+                .outbox
+                .values()
+                .forEach(row -> waiting.add(row.worker().name()));
+        for (String mail : mails) {
+            boolean isSaved = world.database.rows.worker(mail) != null;
+            require(Invariant.OUTBOX_ROW_TAKES_EFFECT, isSaved || waiting.contains(mail), () -> mail + " is nowhere");
+            require(
+                    Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE,
+                    !isSaved || !waiting.contains(mail),
+                    () -> mail + " is saved, and would be enlisted again");
+        }
+    }
+
+    /** Blocks until all rows have taken effect. */
+    void awaitEffects(long millis) {
+        time.sleepUntil(locked::isEmpty);
+        world.progress.await(
+                Invariant.OUTBOX_ROW_TAKES_EFFECT,
+                millis,
+                () -> world.database.rows.outbox.isEmpty() ? null : world.database.rows.outbox.keySet());
+        if (world.guarantees.keepsCommits()) {
+            world.progress.await(
+                    Invariant.OUTBOX_ROW_TAKES_EFFECT,
+                    millis,
+                    () -> mails.stream().filter(mail -> !isDone(mail)).findAny().orElse(null));
+        }
+        accounts.forEach((name, expected) -> {
+            WorkerSnapshot worker = world.find(name);
+            require(
+                    Invariant.OUTBOX_KEEPS_ITS_ORDER,
+                    expected == (worker == null ? ABSENT : SimulatedWorkers.stamp(worker)),
+                    () -> "%s has %s instead of #%d".formatted(name, describe(worker), expected));
         });
     }
 
-    /** Expected after a quiet time. */
-    void checkEffects() {
-        List<String> outbox = world.store.table.outbox();
-        world.invariants.require(Invariant.COMMIT_TAKES_EFFECT, outbox.isEmpty(), () -> outbox + " still wait");
-        mails.keySet()
-                .forEach(name -> world.invariants.require(
-                        Invariant.COMMIT_TAKES_EFFECT, isDone(name), () -> name + " is not sent"));
-        // Without a quorum, a merge takes the state of one side, and the other may have applied the row
-        accounts.forEach((name, expected) -> world.invariants.require(
-                Invariant.COMMITS_KEEP_THEIR_ORDER,
-                stamp(name) == expected.stamp() || world.invariants.wasContested(expected.since()),
-                () -> "%s has %d instead of %d".formatted(name, stamp(name), expected.stamp())));
-    }
-
-    /** Crashes during its turn can hold or pause a mail. */
+    /** Three crashes during its turn pause a mail. */
     private boolean isDone(String mail) {
-        WorkerSnapshot worker = find(mail);
+        WorkerSnapshot worker = world.find(mail);
         return worker == null
                 ? turnIds.containsKey(mail)
-                : WorkerEntry.of(worker).paused() || WorkerEntry.of(worker).isSuspect();
+                : WorkerEntry.of(worker).paused();
     }
 
-    private @Nullable WorkerSnapshot find(String name) {
-        Roster roster =
-                world.cluster.main().partitions.get(world.key(name)).backup.getValue();
-        return roster == null ? null : roster.find(name);
-    }
-
-    private int stamp(String name) {
-        WorkerSnapshot worker = find(name);
-        return worker == null
-                ? ABSENT
-                : SimulatedWorkers.CODEC
-                        .read(WorkerEntry.of(worker).state())
-                        .state()
-                        .stamp();
+    private void require(Invariant invariant, boolean holds, Supplier<String> details) {
+        world.require(invariant, holds || !world.guarantees.keepsCommits(), details);
     }
 }

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
@@ -13,10 +15,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The application of a simulation. Each state is unique, and knows the one that it was made from. */
 final class SimulatedWorkers {
+    static final String KIND = "simulated";
+
     private static final long CRON_MILLIS = 3_000;
 
     /** The store does not count losses, so a worker that ends the only instance is never paused. */
-    private static final int MAX_KILLED = 7;
+    private static final int MAX_KILLED = 4;
 
     private static final Schedule RARE_IN_NEWER_VERSION = Schedule.every(Duration.ofSeconds(15));
     static final StateCodec<State> CODEC =
@@ -64,6 +68,16 @@ final class SimulatedWorkers {
             return parent == null ? -1 : token == null ? stamp : parent.lastUpdate();
         }
 
+        /** The stamp of the state with which the worker was enlisted. */
+        int first() {
+            return parent == null ? stamp : parent.first();
+        }
+
+        @Override
+        public String toString() {
+            return "#" + stamp;
+        }
+
         boolean follows(Origin other) {
             return stamp == other.stamp || (parent != null && stamp > other.stamp && parent.follows(other));
         }
@@ -79,16 +93,47 @@ final class SimulatedWorkers {
         this.time = world.time;
     }
 
-    Origin origin(byte[] state) {
-        return origin(CODEC.read(state).state());
+    Origin origin(WorkerSnapshot worker) {
+        return origins.get(stamp(worker));
+    }
+
+    /** The only number in the JSON of the state. A parser would be much slower. */
+    static int stamp(WorkerSnapshot worker) {
+        int stamp = 0;
+        for (byte each : WorkerEntry.of(worker).state()) {
+            stamp = Character.isDigit(each) ? 10 * stamp + each - '0' : stamp;
+        }
+        return stamp;
+    }
+
+    static String describe(@Nullable WorkerSnapshot worker) {
+        if (worker == null) {
+            return "none";
+        }
+        WorkerEntry entry = WorkerEntry.of(worker);
+        return "%s #%d (enlisted %d, turns %d, next %d, version %d, held %d, losses %d%s%s%s)"
+                .formatted(
+                        worker.name(),
+                        stamp(worker),
+                        worker.enlistedAt(),
+                        worker.turns(),
+                        worker.nextTurnAt(),
+                        entry.version(),
+                        entry.heldUntil(),
+                        entry.losses(),
+                        entry.paused() ? ", paused" : "",
+                        entry.attempt() == null
+                                ? ""
+                                : ", runs at " + entry.attempt().process(),
+                        worker.lives() ? "" : ", ended");
     }
 
     Origin origin(State state) {
         return origins.get(state.stamp());
     }
 
-    State first(SimulatedInstance center, Role role) {
-        return state(role, null, null, time.now(), nextCronAt(center));
+    State first(SimulatedInstance instance, Role role) {
+        return state(role, null, null, time.now(), nextCronAt(instance));
     }
 
     State updated(State state) {
@@ -101,20 +146,20 @@ final class SimulatedWorkers {
         return new State(role, origins.size() - 1);
     }
 
-    private static long nextCronAt(SimulatedInstance center) {
-        return (center.clock.millis() / CRON_MILLIS + 1) * CRON_MILLIS;
+    private static long nextCronAt(SimulatedInstance instance) {
+        return (instance.clock.millis() / CRON_MILLIS + 1) * CRON_MILLIS;
     }
 
-    WorkerKind<State> kind(SimulatedInstance center) {
-        boolean isNewer = center.process.getLeastSignificantBits() % 2 == 0;
+    WorkerKind<State> kind(SimulatedInstance instance) {
+        boolean isNewer = instance.process.getLeastSignificantBits() % 2 == 0;
         Worker<State> worker = new Worker<>() {
             @Override
             public State turn(State state, Turn turn) throws InterruptedException {
                 time.requireRunning();
-                if (center.isAlive && SimulatedTransactions.has(turn.name())) {
-                    return world.transactions.turn(center, state, (RunningTurn<?>) turn);
+                if (instance.isAlive && SimulatedTransactions.has(turn.name())) {
+                    return world.transactions.turn(instance, state, (RunningTurn<?>) turn);
                 }
-                return center.isAlive ? take(center, state, (RunningTurn<?>) turn) : state;
+                return instance.isAlive ? take(instance, state, (RunningTurn<?>) turn) : state;
             }
 
             @Override
@@ -122,19 +167,19 @@ final class SimulatedWorkers {
                 return isNewer && state.role() == Role.RARE ? RARE_IN_NEWER_VERSION : state.role().schedule;
             }
         };
-        return new WorkerKind<>("simulated", () -> worker, CODEC, world.settings);
+        return new WorkerKind<>(KIND, () -> worker, CODEC, world.scenario.settings());
     }
 
-    private State take(SimulatedInstance center, State state, RunningTurn<?> turn) throws InterruptedException {
-        world.invariants.began(center, turn, state);
-        boolean misbehaves = world.random.nextBoolean();
+    private State take(SimulatedInstance instance, State state, RunningTurn<?> turn) throws InterruptedException {
+        world.turns.began(instance, turn, origin(state));
+        boolean misbehaves = !world.haveFaultsEnded && world.random.nextBoolean();
         switch (state.role()) {
-            case SLOW -> time.sleepInterruptibly(world.random.nextInt(4_000));
+            case SLOW -> time.sleepInterruptibly(world.random.nextInt(2_500));
             case HANGING -> time.sleepInterruptibly(misbehaves ? 60_000 : 10);
-            case STUCK -> time.sleep(misbehaves ? world.random.nextInt(20_000) : 10);
+            case STUCK -> time.sleep(misbehaves ? world.random.nextInt(8_000) : 10);
             case KILLER -> {
-                if (++killed <= MAX_KILLED) {
-                    world.cluster.crash(center);
+                if (!world.haveFaultsEnded && ++killed <= MAX_KILLED) {
+                    world.faults.crash(instance);
                 }
             }
             default -> {
@@ -143,10 +188,10 @@ final class SimulatedWorkers {
                 }
             }
         }
-        time.sleepUntil(center::isAwake);
-        boolean isInterrupted = VirtualTime.interrupted() && state.role() != Role.STUCK;
+        time.sleepUntil(instance::responds);
+        boolean isInterrupted = Thread.interrupted() && state.role() != Role.STUCK;
         boolean fails = misbehaves && (state.role() == Role.FAILING || world.random.nextInt(20) == 0);
-        world.invariants.ended(center, turn, !isInterrupted && !fails);
+        world.turns.ended(instance, turn, !isInterrupted && !fails);
         if (isInterrupted) {
             throw new InterruptedException();
         } else if (fails) {
@@ -154,6 +199,6 @@ final class SimulatedWorkers {
         } else if (state.role() == Role.FINISHING && world.random.nextInt(4) == 0) {
             turn.finish();
         }
-        return state(state.role(), origin(state), turn.token(), turn.dueAt().toEpochMilli(), nextCronAt(center));
+        return state(state.role(), origin(state), turn.token(), turn.dueAt().toEpochMilli(), nextCronAt(instance));
     }
 }

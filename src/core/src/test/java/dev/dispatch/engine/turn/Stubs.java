@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import static net.bytebuddy.matcher.ElementMatchers.isDeclaredBy;
+import static net.bytebuddy.matcher.ElementMatchers.not;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
@@ -41,7 +42,7 @@ final class Stubs {
             return new ByteBuddy()
                     .subclass(type, ConstructorStrategy.Default.NO_CONSTRUCTORS)
                     .defineField("handler", InvocationHandler.class, Visibility.PUBLIC)
-                    .method(isDeclaredBy(type))
+                    .method(not(isDeclaredBy(Object.class)))
                     .intercept(InvocationHandlerAdapter.toField("handler"))
                     .make()
                     .load(type.getClassLoader(), ClassLoadingStrategy.UsingLookup.of(lookup))

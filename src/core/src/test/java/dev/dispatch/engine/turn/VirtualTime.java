@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.util.Assert;
 
 /**
@@ -23,7 +24,14 @@ import org.springframework.util.Assert;
 final class VirtualTime {
     static final long START = 1_800_000_000_000L;
 
-    private static final Executor THREADS = Executors.newCachedThreadPool(Carrier::new);
+    /** Virtual threads switch several times faster. Before Java 24, a monitor would pin them. */
+    private static final Executor THREADS = Runtime.version().feature() >= 24
+            ? new VirtualThreadTaskExecutor()
+            : Executors.newCachedThreadPool(task -> {
+                Thread thread = new Thread(task, "simulation");
+                thread.setDaemon(true);
+                return thread;
+            });
 
     /** Runs an action, or wakes a blocked thread. */
     private record Event(
@@ -31,25 +39,15 @@ final class VirtualTime {
             long order,
             Runnable action,
             boolean mayBlock,
-            @Nullable Semaphore sleeper) {}
-
-    /** A thread whose interrupts happen in virtual time. */
-    private static final class Carrier extends Thread {
-        CompletableFuture<Boolean> interrupt = new CompletableFuture<>();
-
-        Carrier(Runnable task) {
-            super(task, "simulation");
-            setDaemon(true);
-        }
+            @Nullable Semaphore sleeper) implements Comparable<Event> {
 
         @Override
-        public void interrupt() {
-            interrupt.complete(true);
+        public int compareTo(Event other) {
+            return at != other.at ? Long.compare(at, other.at) : Long.compare(order, other.order);
         }
     }
 
-    private final Queue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+    private final Queue<Event> events = new PriorityQueue<>();
     private final Set<Semaphore> sleepers = new HashSet<>();
     private final Semaphore ended = new Semaphore(0);
     private volatile boolean isOver;
@@ -75,7 +73,10 @@ final class VirtualTime {
         });
         THREADS.execute(this::dispatch);
         ended.acquireUninterruptibly();
-        sleepers.forEach(Semaphore::release);
+        for (Semaphore sleeper : List.copyOf(sleepers)) { // one at a time, because they share the models
+            sleeper.release();
+            ended.acquireUninterruptibly();
+        }
         return failure;
     }
 
@@ -85,6 +86,10 @@ final class VirtualTime {
             failure = cause;
             isOver = true;
         }
+    }
+
+    boolean isOver() {
+        return isOver;
     }
 
     void requireRunning() {
@@ -102,7 +107,7 @@ final class VirtualTime {
                 event.sleeper().release(); // that thread runs the next events
                 return;
             }
-            var unused = interrupted(); // a turn whose process or schedule ended may have left one
+            var unused = Thread.interrupted(); // a turn whose process or schedule ended may have left one
             execute(event);
         }
         ended.release();
@@ -175,17 +180,9 @@ final class VirtualTime {
 
     /** Sleeps until the time is over or this thread is interrupted. */
     void sleepInterruptibly(long millis) {
-        await(wake -> {
-            briefly(millis, wake);
-            var unused = ((Carrier) Thread.currentThread()).interrupt.thenRun(wake);
-        });
-    }
-
-    /** Replaces {@link Thread#interrupted}. */
-    static boolean interrupted() {
-        Carrier thread = (Carrier) Thread.currentThread();
-        boolean was = thread.interrupt.isDone();
-        thread.interrupt = new CompletableFuture<>();
-        return was;
+        long end = now + millis;
+        while (now < end && !Thread.currentThread().isInterrupted()) {
+            sleep(Math.min(end - now, 200));
+        }
     }
 }

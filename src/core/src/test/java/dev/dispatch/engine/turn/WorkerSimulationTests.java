@@ -2,26 +2,20 @@ package dev.dispatch.engine.turn;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.turn.WorkerInvariants.Invariant;
-import dev.dispatch.engine.turn.WorkerInvariants.Violation;
-import dev.dispatch.engine.turn.WorkerSimulation.Bug;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class WorkerSimulationTests {
-    private static final int SCHEDULES = 20;
 
-    /** The search for a planted bug ends with the first schedule that finds it. */
-    private static final int MAX_SEARCH = 200;
+    private static final int SCHEDULES = 100;
 
     @Test
     void invariantsHold() {
         for (long seed = 1; seed <= SCHEDULES; seed++) {
-            assertThat(WorkerSimulation.violation(seed, null))
+            assertThat(new WorkerSimulation(seed, PlantedBug.NONE, null).run())
                     .as("bin/simulate --workers --seed %d --trace", seed)
                     .isNull();
         }
@@ -29,28 +23,21 @@ class WorkerSimulationTests {
 
     @Test
     void seedDecidesEverything() {
-        for (long seed = 1; seed <= 3; seed++) {
-            List<String> first = new ArrayList<>();
-            List<String> second = new ArrayList<>();
-            WorkerSimulation.violation(seed, first::add);
-            WorkerSimulation.violation(seed, second::add);
-            assertThat(second).isNotEmpty().isEqualTo(first);
+        for (long seed = 1; seed <= 5; seed++) {
+            assertThat(trace(seed)).isNotEmpty().isEqualTo(trace(seed));
         }
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "MARK_IS_LOST, ONE_ATTEMPT_AT_A_TIME",
-        "COMMIT_WITHOUT_TOKEN, COMMIT_FOLLOWS_ITS_STATE",
-        "DELETE_BEFORE_SAVE, COMMIT_TAKES_EFFECT",
-        "RECEIPT_IS_LOST, COMMIT_TAKES_EFFECT_ONCE",
-        "COUNT_AGAINST_LAST_VIEW, ONE_SIDE_ACTS",
-        "SAVE_WITHOUT_EPOCH, ONE_SIDE_SAVES"
-    })
-    void plantedBugIsFound(Bug bug, Invariant broken) {
-        assertThat(LongStream.rangeClosed(1, MAX_SEARCH)
-                        .mapToObj(seed -> new WorkerSimulation(seed, bug, null).run())
-                        .anyMatch(failure -> failure instanceof Violation violation && violation.invariant == broken))
-                .isTrue();
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void plantedBugIsFound(PlantedBug bug) {
+        assertThat(SimulateWorkers.find(bug)).isPresent();
+    }
+
+    private static List<String> trace(long seed) {
+        List<String> lines = new ArrayList<>();
+        assertThat(new WorkerSimulation(seed, PlantedBug.NONE, lines::add).run())
+                .isNull();
+        return lines;
     }
 }

@@ -1,0 +1,147 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.roster.Checkpoint;
+import dev.dispatch.engine.roster.Holds;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The content of a simulated database, which has one cluster with one kind. */
+public final class SimulatedRows {
+
+    /** The way of one instance to the database. Both methods block, run the transaction atomically, and can throw a {@link StoreException}. */
+    public interface Connection {
+
+        <T> T read(Function<SimulatedRows, T> transaction);
+
+        /** After an exception, the transaction may have committed, or may still commit. */
+        <T> T write(Function<SimulatedRows, T> transaction);
+    }
+
+    public final Map<String, StoreTable.Row> workers = new TreeMap<>();
+    public final Map<Long, OutboxRow> outbox = new TreeMap<>();
+    public final Map<RosterId, Mark> marks = new TreeMap<>();
+    public final Map<UUID, InstanceTable.InstanceRow> instances = new LinkedHashMap<>();
+    public MemberList list = MemberList.NONE;
+
+    final Map<UUID, MemberList> reports = new HashMap<>();
+
+    /** Null while the cluster has no row. */
+    @Nullable
+    String secret;
+
+    public SimulatedRows copy() {
+        SimulatedRows copy = new SimulatedRows();
+        copy.workers.putAll(workers);
+        copy.outbox.putAll(outbox);
+        copy.marks.putAll(marks);
+        copy.instances.putAll(instances);
+        copy.reports.putAll(reports);
+        copy.list = list;
+        copy.secret = secret;
+        return copy;
+    }
+
+    /** The latest worker of a name, alive or not. */
+    public @Nullable WorkerSnapshot worker(String name) {
+        StoreTable.Row row = workers.get(name);
+        return row == null ? null : row.worker();
+    }
+
+    public Mark mark(RosterId roster) {
+        return marks.getOrDefault(roster, Mark.NONE);
+    }
+
+    /** See {@link FencedTable#commit}. */
+    public FencedTable.Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+        if (epoch != list.epoch()) {
+            return new FencedTable.StaleEpoch();
+        }
+        if (checkpoints.entrySet().stream()
+                .anyMatch(each -> !mark(each.getKey()).equals(each.getValue().from()))) {
+            return new FencedTable.StaleMark();
+        }
+        checkpoints.forEach((roster, checkpoint) -> {
+            if (checkpoint.isFull()) {
+                workersOf(roster).stream().filter(WorkerSnapshot::lives).forEach(worker -> put(roster, worker, now));
+            }
+            checkpoint.workers().forEach(worker -> put(roster, worker, worker.endedAt()));
+            checkpoint.receipts().forEach(receipt -> outbox.remove(receipt.id()));
+            marks.put(roster, checkpoint.to());
+        });
+        return new FencedTable.Committed();
+    }
+
+    List<WorkerSnapshot> workersOf(RosterId roster) {
+        return workers.values().stream()
+                .filter(row -> row.roster().equals(roster))
+                .map(StoreTable.Row::worker)
+                .toList();
+    }
+
+    private void put(RosterId roster, WorkerSnapshot worker, long endedAt) {
+        workers.put(
+                worker.name(),
+                new StoreTable.Row(
+                        roster,
+                        new WorkerSnapshot(
+                                worker.name(),
+                                stored(WorkerEntry.of(worker)),
+                                worker.enlistedAt(),
+                                worker.turns(),
+                                worker.nextTurnAt(),
+                                endedAt,
+                                worker.cause())));
+    }
+
+    /** The table has no columns for attempts, holds and losses. */
+    public static WorkerEntry stored(WorkerEntry entry) {
+        return new WorkerEntry(
+                entry.state(),
+                entry.version(),
+                entry.lastDueAt(),
+                entry.tookMillis(),
+                Holds.NONE,
+                entry.runs(),
+                entry.paused(),
+                0,
+                entry.failure(),
+                null,
+                entry.schedule(),
+                entry.plannedAt(),
+                entry.edit(),
+                entry.history());
+    }
+
+    /** See {@link Outbox#first}. A simulation never fills a page. */
+    List<Outbox.Committed> outboxOf(Set<RosterId> rosters) {
+        return outbox.values().stream()
+                .filter(row -> rosters.contains(row.roster()))
+                .map(this::committed)
+                .toList();
+    }
+
+    private Outbox.Committed committed(OutboxRow row) {
+        String name = row.worker().name();
+        WorkerSnapshot namesake = worker(name);
+        return new Outbox.Committed(
+                row.roster(),
+                new Receipt(name, row.id(), row.createdAt()),
+                row.operation().name(),
+                row.worker(),
+                Math.max(row.createdAt(), namesake == null || namesake.lives() ? 0 : namesake.enlistedAt() + 1),
+                outbox.values().stream()
+                        .anyMatch(later ->
+                                later.id() > row.id() && later.worker().name().equals(name)));
+    }
+}

@@ -1,0 +1,35 @@
+package dev.dispatch.engine.turn;
+
+/** Says which guarantees hold after the faults of a schedule. These are the only exceptions that the checks make. */
+record Guarantees(WorkerSimulation world) {
+
+    /** Whether the store must keep what it has committed, and each row of the outbox must take effect once. */
+    boolean keepsCommits() {
+        return !world.database.wentBack;
+    }
+
+    /** Whether two attempts of a worker must not overlap. They may in a freeze or a split, or if the roster has lost its memory. */
+    boolean keepsAttemptsApart(String name) {
+        return !world.cluster.wasSplit && keepsMemory(name);
+    }
+
+    /** Whether what the backups have confirmed must stay. It survives one fault, and any number of crashes, unless all copies are lost. */
+    boolean keepsMemory(String name) {
+        Scenario scenario = world.scenario;
+        boolean hasCopy = world.hasCompleteCopy(world.key(name));
+        if (scenario.hasOneFault() && scenario.hasStore()) {
+            return hasCopy || !scenario.faults().get(0).mayTakeAllCopies(scenario.instances());
+        }
+        return hasCopy && !world.cluster.wasSplit && keepsCommits();
+    }
+
+    /** Whether an acknowledged call must stay. {@code wasInOutage} says that an instance reported calls as not durable during the call. */
+    boolean keepsCall(String name, boolean wasInOutage) {
+        boolean hasOneFault = world.scenario.hasOneFault();
+        return switch (world.scenario.mode()) {
+            case STORED -> hasOneFault || keepsCommits();
+            case PREFER_STORED -> hasOneFault || (keepsCommits() && !wasInOutage) || keepsMemory(name);
+            case MEMORY, NO_STORE -> keepsMemory(name);
+        };
+    }
+}

@@ -1,0 +1,124 @@
+package dev.dispatch.engine.turn;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.RosterMerges;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Roster;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Replaces the classes through which the product uses Hazelcast by stubs, which use the member of a simulated instance. */
+@SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // the stubs get untyped arguments, and return the futures
+record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
+
+    HazelcastInstance hazelcast() {
+        String process = instance.process.toString();
+        Member member = Stubs.of(Member.class, Map.of("getAttribute", name -> process));
+        Cluster cluster = Stubs.of(Cluster.class, Map.of("getLocalMember", none -> member));
+        return Stubs.of(
+                HazelcastInstance.class,
+                Map.of(
+                        "getCluster",
+                        none -> cluster,
+                        "getUserContext",
+                        none -> new ConcurrentHashMap<>(Map.of(Committer.KEY, instance.store()))));
+    }
+
+    RosterClient client() {
+        return new RosterClient(
+                rosters(),
+                instances(),
+                Stubs.of(
+                        RosterMerges.class,
+                        Map.of(
+                                "inProgress",
+                                none -> instance.merges.inProgress(),
+                                "started",
+                                none -> instance.merges.started)),
+                world.scenario.mode().properties,
+                world.time::nanos,
+                nanos -> instance.sleep(3 * TimeUnit.NANOSECONDS.toMillis(nanos))); // each retry takes real time
+    }
+
+    private Instances instances() {
+        LocalInstance self = Stubs.of(
+                LocalInstance.class,
+                Map.of("id", none -> instance.member.id, "city", none -> "", "state", none -> Instance.State.ACTIVE));
+        Map<String, Function<Object[], ?>> methods = new HashMap<>();
+        methods.put("self", none -> self);
+        methods.put("host", none -> "");
+        methods.put("process", none -> instance.process);
+        methods.put("processes", none -> instance.processes);
+        methods.put("present", none -> instance.processes);
+        methods.put("isOutnumbered", none -> instance.merges.isOutnumbered());
+        methods.put("areEnough", none -> !instance.member.view.dataMembers().isEmpty());
+        methods.put("shortage", none -> "No instance holds data");
+        methods.put("permit", none -> instance.permit());
+        methods.put("gate", none -> instance.store().gate);
+        methods.put(
+                "clusterTime",
+                none -> instance.member.view.master().instance.clock.millis());
+        return Stubs.of(Instances.class, methods);
+    }
+
+    private Rosters rosters() {
+        Map<String, Function<Object[], ?>> methods = new HashMap<>();
+        methods.put("all", none -> world.keys);
+        methods.put("own", none -> instance.member.own());
+        methods.put("isServed", none -> true);
+        methods.put("areStored", none -> world.scenario.hasStore());
+        methods.put(
+                "owner",
+                call -> Optional.ofNullable(instance.member.view.owner((int) call[0]))
+                        .map(owner -> owner.instance.hazelcast.getCluster().getLocalMember()));
+        methods.put("sweep", call -> submit((Set<Integer>) call[0], new RosterQuery.Sweep(instance.member.id)));
+        methods.put("exchange", call -> exchange((int) call[0], (Exchange) call[1], (Exchange.Watcher) call[2]));
+        methods.put(
+                "submit",
+                call -> call[0] instanceof Integer key
+                        ? instance.submit(key, (EntryProcessor<Integer, Roster, ?>) call[1])
+                        : submit((Set<Integer>) call[0], (EntryProcessor<Integer, Roster, ?>) call[1]));
+        return Stubs.of(Rosters.class, methods);
+    }
+
+    private CompletableFuture<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
+        Exchange sent = world.bug.tamper(exchange, instance.member.replicas[key]);
+        var command =
+                new WorkerCommand.HandOut(new WorkerCommand.ExchangeTurns(sent, !world.scenario.hasStore()), watcher);
+        return instance.submit(key, command).thenApply(command::answer);
+    }
+
+    private CompletableFuture<Map<Integer, Object>> submit(
+            Set<Integer> keys, EntryProcessor<Integer, Roster, ?> query) {
+        CompletableFuture<Map<Integer, Object>> all = new SimulatedAnswer<>(instance);
+        all.complete(new TreeMap<>());
+        for (int key : new TreeSet<>(keys)) {
+            all = all.thenCombine(instance.submit(key, query), (answers, answer) -> {
+                if (answer != null) {
+                    answers.put(key, answer);
+                }
+                return answers;
+            });
+        }
+        return all;
+    }
+}

@@ -1,0 +1,112 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.store.SimulatedRows;
+import dev.dispatch.engine.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
+
+/** The database of a simulation. It can be slow or away, commit late, lose an answer, and go back in time. */
+final class SimulatedDatabase {
+
+    private static final int TIMEOUT_MILLIS = 5_000;
+
+    SimulatedRows rows = new SimulatedRows();
+
+    /** Each says whether it keeps a host from the database. */
+    final List<IntPredicate> outages = new ArrayList<>();
+
+    long slowUntil;
+
+    /** Until then, some writes fail, but commit all the same: before the failure, or seconds after it. */
+    long unreliableUntil;
+
+    /** When the last late commit arrives. */
+    long lateUntil;
+
+    boolean wentBack;
+
+    private final WorkerSimulation world;
+    private final VirtualTime time;
+    private final List<SimulatedRows> backups = new ArrayList<>(List.of(new SimulatedRows()));
+
+    SimulatedDatabase(WorkerSimulation world) {
+        this.world = world;
+        this.time = world.time;
+    }
+
+    void backUp() {
+        backups.add(rows.copy());
+    }
+
+    /** Restores any backup; the first one is empty. */
+    void goBack() {
+        backups.subList(world.random.nextInt(backups.size()) + 1, backups.size())
+                .clear();
+        rows = backups.get(backups.size() - 1).copy();
+        wentBack = true;
+        world.log("the database goes back to %s, %s", rows.list, rows.marks);
+    }
+
+    SimulatedRows.Connection connect(SimulatedInstance instance) {
+        return new SimulatedRows.Connection() {
+            @Override
+            public <T> T read(Function<SimulatedRows, T> transaction) {
+                return execute(instance, transaction);
+            }
+
+            @Override
+            public <T> T write(Function<SimulatedRows, T> transaction) {
+                if (time.now() < unreliableUntil && !isAway(instance) && world.random.nextInt(3) == 0) {
+                    int millis = world.random.nextInt(world.any(List.of(5, 500, 10_000)));
+                    lateUntil = Math.max(lateUntil, time.now() + millis);
+                    time.briefly(millis, () -> {
+                        var unused = apply(instance, transaction);
+                    });
+                    throw failure(instance);
+                }
+                return execute(instance, transaction);
+            }
+        };
+    }
+
+    /** A statement that is on its way also runs if its instance crashes or freezes. */
+    private <T> T execute(SimulatedInstance instance, Function<SimulatedRows, T> transaction) {
+        List<T> answer = new ArrayList<>(1);
+        time.await(done -> time.briefly(latency(), () -> {
+            if (!isAway(instance)) {
+                answer.add(apply(instance, transaction));
+            }
+            instance.after(latency(), done);
+        }));
+        if (answer.isEmpty() || isAway(instance)) {
+            throw failure(instance);
+        }
+        return answer.get(0);
+    }
+
+    private <T> T apply(SimulatedInstance instance, Function<SimulatedRows, T> transaction) {
+        long epoch = rows.list.epoch();
+        T answer = transaction.apply(rows);
+        if (rows.list.epoch() != epoch) {
+            world.log("%s writes %s", instance, rows.list);
+        }
+        return answer;
+    }
+
+    /** A connection is refused at once, or hangs. */
+    private StoreException failure(SimulatedInstance instance) {
+        instance.sleep(world.random.nextInt(4) == 0 ? TIMEOUT_MILLIS : 5);
+        return new StoreException("The simulated store is away", false);
+    }
+
+    private boolean isAway(SimulatedInstance instance) {
+        return !outages.isEmpty() && outages.stream().anyMatch(outage -> outage.test(instance.host));
+    }
+
+    private int latency() {
+        return world.random.nextInt(
+                time.now() < slowUntil && world.random.nextInt(3) == 0 ? 2_500 : world.scenario.databaseMillis());
+    }
+}
