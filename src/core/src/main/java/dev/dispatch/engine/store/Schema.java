@@ -67,6 +67,11 @@ public record Schema(String folder, String history, List<String> scripts) {
      * @param present tells the version of the tables, when no other instance can change it
      */
     public void upgrade(Database database, ToIntFunction<JdbcTemplate> present) {
+        upgrade(database, present, true);
+    }
+
+    /** The same. Unless it {@code isRecorded} in the history, earlier versions of Dispatch do not refuse the store. */
+    void upgrade(Database database, ToIntFunction<JdbcTemplate> present, boolean isRecorded) {
         database.requireExact();
         prepare(database);
         Dialect dialect = database.dialect();
@@ -84,7 +89,7 @@ public record Schema(String folder, String history, List<String> scripts) {
                     return connection;
                 });
                 String description = scripts.get(version++).replace('_', ' ');
-                if (version > recorded) {
+                if (isRecorded && version > recorded) {
                     jdbc.update(
                             RECORD.formatted(history),
                             String.valueOf(version),

@@ -72,7 +72,7 @@ final class WorkerSchema {
             throw new StoreException(refusal(version, "dispatch.store.initialize-schema is false"), true);
         }
         try {
-            schema().upgrade(database, this::version);
+            schema().upgrade(database, this::version, !isInUse());
         } catch (StoreException e) {
             if (e.getCause() instanceof SQLException cause
                     && Dialect.DENIED.equals(database.dialect().remedy(cause))) {
@@ -81,6 +81,15 @@ final class WorkerSchema {
             }
             throw e;
         }
+    }
+
+    /**
+     * Whether instances of an earlier version may be running, as in a rolling deploy. They read the history after each failure, and would stop
+     * saving if it had a newer script. The member list keeps the versions apart.
+     */
+    private boolean isInUse() {
+        return database.query(jdbc -> database.tables(jdbc).contains("dispatch_instances")
+                && !jdbc.queryForList("SELECT process FROM dispatch_instances").isEmpty());
     }
 
     private String refusal(int version, String reason) {
