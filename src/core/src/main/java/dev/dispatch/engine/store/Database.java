@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -76,7 +75,7 @@ public abstract class Database {
         return names.qualify(dialect(), sql);
     }
 
-    /** Whether a save replaces the row {@code old} by {@code next}, as the {@link Upsert} of the table does. */
+    /** Whether {@code next} is as late as the row {@code old}, or later. The condition of an {@link Upsert} must say the same. */
     protected abstract boolean replaces(WorkerSnapshot old, WorkerSnapshot next);
 
     public <T> T read(Function<JdbcTemplate, T> statements) {
@@ -216,16 +215,7 @@ public abstract class Database {
             int size,
             Upsert table,
             Function<Row, @Nullable Object[]> values) {
-        return save(workers, size, table, values, (jdbc, rows) -> {});
-    }
 
-    /** The same; {@code alongside} runs in each transaction, with its rows. */
-    final Map<Row, String> save(
-            Map<RosterId, List<WorkerSnapshot>> workers,
-            int size,
-            Upsert table,
-            Function<Row, @Nullable Object[]> values,
-            BiConsumer<JdbcTemplate, List<Row>> alongside) {
         List<Row> rows = new ArrayList<>();
         // In the order of the primary key, which is the fastest, and keeps two instances from a deadlock
         new TreeMap<>(workers).forEach((roster, states) -> {
@@ -240,7 +230,7 @@ public abstract class Database {
                 Pipeline pipeline = new Pipeline(dialect(), jdbc);
                 dialect().save(pipeline, table, columns);
                 pipeline.flush();
-                alongside.accept(jdbc, some);
+
                 return columns;
             });
         };

@@ -195,7 +195,7 @@ public abstract class Dialect {
     }
 
     /** Spring would ask the driver for the type of each null, which takes most of the time of a save. */
-    static void bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
+    private static void bind(PreparedStatement statement, @Nullable Object[] values) throws SQLException {
         for (int index = 0; index < values.length; index++) {
             statement.setObject(index + 1, values[index]);
         }

@@ -123,12 +123,9 @@ class MysqlDialect extends Dialect {
             while (to < rows.size() && size + sizes[to] <= Math.min(room, STATEMENT_BYTES)) {
                 size += sizes[to++];
             }
-            @Nullable
-            Object[] all =
-                    rows.subList(from, to).stream().flatMap(Arrays::stream).toArray();
-            jdbc.update(
-                    start + String.join(",", Collections.nCopies(to - from, values)) + end,
-                    statement -> bind(statement, all));
+            List<?> all =
+                    rows.subList(from, to).stream().flatMap(Arrays::stream).toList();
+            pipeline.add(start + String.join(",", Collections.nCopies(to - from, values)) + end, all, count -> {});
         }
     }
 

@@ -55,7 +55,7 @@ public final class Outbox {
      * An {@link OutboxRow} as it was read.
      *
      * @param operation may be one that only a newer version knows
-     * @param enlistAt the time of the row, unless the store has a namesake that enlisted later; a save would ignore the new worker then
+     * @param enlistAt the time of the row, unless the store has a namesake that enlisted later; the later worker of a name always has the later time
      * @param isFollowed whether its name has a later row, also beyond this page
      */
     record Committed(

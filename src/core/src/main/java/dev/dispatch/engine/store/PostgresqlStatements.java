@@ -28,6 +28,11 @@ final class PostgresqlStatements {
         return sql.startsWith("SELECT ") ? ON_PRIMARY + sql : sql;
     }
 
+    /** Whether the best plan depends on the size of a table. That of an insert, or of the {@link Pipeline} that begins a save, does not. */
+    static boolean needsFreshPlan(String sql) {
+        return !sql.startsWith("INSERT ") && !sql.startsWith("BEGIN ");
+    }
+
     /** The server keeps the plan of a named statement. A plan for an empty table scans that table, however large it has become. */
     static void planEachTime(Statement statement) throws SQLException {
         if (statement.isWrapperFor(PGStatement.class)) {

@@ -4,8 +4,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +23,17 @@ import org.slf4j.LoggerFactory;
 final class StatementTimeout {
     /** Time for the request to arrive. A pooler drops it once the connection is closed. */
     private static final int LEAD_MILLIS = 1_000;
+
+    /** One periodic check serves all statements. A timer for each would wake a thread for each. */
+    private static final Executor NEXT_CHECK =
+            CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private static final AtomicBoolean IS_CHECK_PLANNED = new AtomicBoolean();
+
+    /** A statement is in time if its own thread removes it, and not the check. */
+    private static final Map<StatementTimeout, Running> RUNNING = new ConcurrentHashMap<>();
+
+    private record Running(Statement statement, long deadlineNanos) {}
 
     private static final Logger log = LoggerFactory.getLogger(StatementTimeout.class);
 
@@ -45,22 +60,15 @@ final class StatementTimeout {
         if (millis == 0) {
             return execution.run();
         }
-        CompletableFuture<Boolean> isInTime = new CompletableFuture<>();
-        var unused = isInTime.completeOnTimeout(false, millis, TimeUnit.MILLISECONDS)
-                .thenAccept(inTime -> {
-                    if (!inTime) {
-                        Thread thread = new Thread(() -> cancel(statement), "worker-store-cancel");
-                        thread.setDaemon(true);
-                        thread.start();
-                    }
-                });
+        RUNNING.put(this, new Running(statement, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis)));
+        planCheck();
         try {
             Object result = execution.run();
-            if (isInTime.complete(true)) {
+            if (RUNNING.remove(this) != null) {
                 return result;
             }
         } catch (Throwable failure) {
-            if (isInTime.complete(true)) {
+            if (RUNNING.remove(this) != null) {
                 throw failure;
             }
             log.debug("A statement failed after its timeout", failure);
@@ -72,6 +80,24 @@ final class StatementTimeout {
                 "no answer within %s ms; the server may be unreachable, or wait for a lock or a synchronous standby"
                         .formatted(millis),
                 "57014");
+    }
+
+    private static void planCheck() {
+        if (!RUNNING.isEmpty() && IS_CHECK_PLANNED.compareAndSet(false, true)) {
+            NEXT_CHECK.execute(StatementTimeout::cancelLate);
+        }
+    }
+
+    private static void cancelLate() {
+        IS_CHECK_PLANNED.set(false);
+        planCheck();
+        RUNNING.forEach((timeout, running) -> {
+            if (System.nanoTime() - running.deadlineNanos() >= 0 && RUNNING.remove(timeout, running)) {
+                Thread thread = new Thread(() -> timeout.cancel(running.statement()), "worker-store-cancel");
+                thread.setDaemon(true);
+                thread.start();
+            }
+        });
     }
 
     private void cancel(Statement statement) {

@@ -45,16 +45,18 @@ final class StoreTemplate extends JdbcTemplate {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             boolean executes = method.getName().startsWith("execute");
+            boolean needsFreshPlan = isPostgresql;
             if (arguments != null
                     && arguments[0] instanceof String sql
                     && (executes || method.getName().equals("prepareStatement"))) {
+                needsFreshPlan = isPostgresql && PostgresqlStatements.needsFreshPlan(sql);
                 arguments[0] = rewrite.apply(isPostgresql ? PostgresqlStatements.onPrimary(sql) : sql);
             }
             Object result = executes
                     ? timeout.watch((Statement) target, () -> call(method, arguments))
                     : call(method, arguments);
             if (result instanceof Statement statement && Statement.class.isAssignableFrom(method.getReturnType())) {
-                if (isPostgresql) {
+                if (needsFreshPlan) {
                     PostgresqlStatements.planEachTime(statement);
                 }
                 return new Interceptor(statement, rewrite, timeout, isPostgresql).as(method.getReturnType());

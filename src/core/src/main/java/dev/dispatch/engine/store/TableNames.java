@@ -1,8 +1,6 @@
 package dev.dispatch.engine.store;
 
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +19,7 @@ public final class TableNames {
 
     private static final Logger log = LoggerFactory.getLogger(TableNames.class);
 
-    private final Pattern unqualified;
+    private final List<String> all;
     private final List<String> markers;
     private final String clusterTable;
     private final String cluster;
@@ -37,7 +35,7 @@ public final class TableNames {
      * @param clusterTable has the {@code name} of each cluster that uses a store
      */
     public TableNames(List<String> all, List<String> markers, String clusterTable, String cluster) {
-        this.unqualified = Pattern.compile("(?<=\\s)(?:" + String.join("|", all) + ")(?![\\w.\"`])");
+        this.all = all;
         this.markers = markers;
         this.clusterTable = clusterTable;
         this.cluster = cluster;
@@ -49,9 +47,30 @@ public final class TableNames {
 
     String qualify(Dialect dialect, String sql) {
         String known = schema;
-        return known == null
-                ? sql
-                : unqualified.matcher(sql).replaceAll(Matcher.quoteReplacement(dialect.quote(known)) + ".$0");
+        if (known == null) {
+            return sql;
+        }
+        String prefix = dialect.quote(known) + ".";
+        String qualified = sql;
+        for (String table : all) {
+            // Not by a regular expression, which takes longer than the driver does for the statement
+            for (int at = qualified.indexOf(table); at >= 0; at = qualified.indexOf(table, at + table.length())) {
+                if (isUnqualified(qualified, at, at + table.length())) {
+                    qualified = qualified.substring(0, at) + prefix + qualified.substring(at);
+                    at += prefix.length();
+                }
+            }
+        }
+        return qualified;
+    }
+
+    /** Whether this part of a statement is a whole word after white space, and not the name of a schema. */
+    private static boolean isUnqualified(String sql, int start, int end) {
+        char next = end < sql.length() ? sql.charAt(end) : ' ';
+        return start > 0
+                && Character.isWhitespace(sql.charAt(start - 1))
+                && !Character.isLetterOrDigit(next)
+                && "_.\"`".indexOf(next) < 0;
     }
 
     /**
