@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import static dev.dispatch.engine.store.OpenStores.save;
 import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -9,8 +10,6 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.StoreTable.Row;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +31,6 @@ import javax.sql.DataSource;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,19 +82,11 @@ class ApplicationDatabaseTests {
         return table;
     }
 
-    private static Map<Row, String> save(WorkerTable table, String... names) {
-        return table.save(Map.of(
-                SITES,
-                Stream.of(names)
-                        .map(name -> WorkerTableTests.worker(name, 1, "{}", null, 0))
-                        .toList()));
-    }
-
     /** As the loop of the store does. */
     private static void saveInTheEnd(WorkerTable table, String name) {
-        await().ignoreException(StoreException.class).until(() -> {
+        await().ignoreException(StoreException.class).untilAsserted(() -> {
             table.open();
-            return save(table, name).isEmpty();
+            save(table, name);
         });
     }
 
@@ -144,14 +134,8 @@ class ApplicationDatabaseTests {
                 .contains("this user may not create them", "; run " + database.scripts + "/V1__workers.sql");
 
         runScripts(database, url, "*.sql");
-        HikariDataSource pool = limited(
-                database,
-                url,
-                "SELECT, INSERT, UPDATE, DELETE",
-                "dispatch_workers",
-                "dispatch_cluster",
-                "dispatch_instances",
-                "dispatch_outbox");
+        HikariDataSource pool =
+                limited(database, url, "SELECT, INSERT, UPDATE, DELETE", WorkerSchema.TABLES.toArray(String[]::new));
         WorkerTable careful = table(pool);
         careful.leaveSchemaAlone();
         careful.open();
@@ -163,14 +147,7 @@ class ApplicationDatabaseTests {
         assertThat(failure(
                         true,
                         () -> save(
-                                opened(limited(
-                                        database,
-                                        url,
-                                        "SELECT",
-                                        "dispatch_workers",
-                                        "dispatch_cluster",
-                                        "dispatch_instances",
-                                        "dispatch_outbox")),
+                                opened(limited(database, url, "SELECT", WorkerSchema.TABLES.toArray(String[]::new))),
                                 "Eve")))
                 .contains("the user must be allowed");
     }
@@ -204,10 +181,10 @@ class ApplicationDatabaseTests {
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("\"🦸\"");
         assertThat(committed.get(0).worker().trace()).isEqualTo("trace");
-        Runnable save = () -> table.save(
+        Runnable save = () -> Checkpoints.save(
+                table,
                 Map.of(SITES, List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))),
-                Map.of(SITES, committed.stream().map(Outbox.Committed::receipt).toList()),
-                Map.of());
+                Map.of(SITES, committed.stream().map(Outbox.Committed::receipt).toList()));
         if (database == TestDatabase.SQLITE) { // has one writer at a time
             save.run();
         }
@@ -241,16 +218,28 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "SQLITE"}) // the others have one script
-    void outdatedTablesWithoutAHistoryAreRefusedOrUpgraded(TestDatabase database) throws IOException {
+    @CsvSource({
+        "POSTGRESQL, 1, %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
+        "SQLITE, 1, %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
+        "POSTGRESQL, 2, %s/V3__fenced_saves.sql",
+        "SQLITE, 2, %s/V3__fenced_saves.sql",
+        "MYSQL, 1, %s/V2__fenced_saves.sql",
+        "MARIADB, 1, %s/V2__fenced_saves.sql",
+        "H2, 1, %s/V2__fenced_saves.sql"
+    })
+    void outdatedTablesWithoutAHistoryAreRefusedOrUpgraded(TestDatabase database, int version, String missing)
+            throws IOException {
         String url = database.create(folder);
-        runScripts(database, url, "V1__*.sql");
+        for (int script = 1; script <= version; script++) {
+            runScripts(database, url, "V" + script + "__*.sql");
+        }
         WorkerTable table = table(pool(url));
         table.leaveSchemaAlone();
 
-        assertThat(failure(true, table::open)).contains("outdated", "; run " + database.scripts + "/V2__");
+        assertThat(failure(true, table::open))
+                .contains("outdated", "; run " + missing.formatted(database.scripts) + ", which");
 
-        assertThat(save(opened(pool(url)), "Ada")).isEmpty();
+        save(opened(pool(url)), "Ada");
     }
 
     @ParameterizedTest
@@ -287,34 +276,6 @@ class ApplicationDatabaseTests {
         assertThat(names(url)).containsExactly("Ada");
         assertThat(sql(url).queryForList("SELECT name FROM other.dispatch_workers", String.class))
                 .containsExactly("Bob");
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // StoreGuardTests has a trigger for it
-    void rejectedRowHoldsUpNoOthers(TestDatabase database) {
-        String url = database.create(folder);
-        WorkerTable table = opened(pool(url));
-        sql(url).execute("ALTER TABLE dispatch_workers ADD CONSTRAINT picky CHECK (name <> 'Bob')");
-
-        assertThat(save(table, "Ada", "Bob", "Eve").values())
-                .singleElement()
-                .asString()
-                .containsIgnoringCase("picky");
-        assertThat(names(url)).containsExactly("Ada", "Eve");
-    }
-
-    @Test
-    void rowThatExceedsAPacketIsRejectedAlone() {
-        String url = TestDatabase.MARIADB.create(folder);
-        String state = '"' + "'".repeat(8 << 20) + '"';
-        List<WorkerSnapshot> workers = List.of(
-                WorkerTableTests.worker("Ada", 1, "{}", null, 0), WorkerTableTests.worker("Bob", 1, state, null, 0));
-
-        assertThat(opened(pool(url)).save(Map.of(SITES, workers)).values())
-                .singleElement()
-                .asString()
-                .endsWith("max_allowed_packet=16777216");
-        assertThat(names(url)).containsExactly("Ada");
     }
 
     @ParameterizedTest

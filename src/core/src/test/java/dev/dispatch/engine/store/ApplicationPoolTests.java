@@ -11,6 +11,7 @@ import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
@@ -60,7 +61,7 @@ class ApplicationPoolTests {
     Path folder = Path.of("");
 
     private static void save(WorkerTable table) {
-        table.save(Map.of(new RosterId("sites", 5), List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))));
+        OpenStores.save(table, "Ada");
     }
 
     private static void openAndSave(DataSource source) {
@@ -100,12 +101,14 @@ class ApplicationPoolTests {
             JdbcTemplate session = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
             boolean isMysql = database == TestDatabase.MYSQL || database == TestDatabase.MARIADB;
             if (isMysql) {
-                session.execute("SET wait_timeout = 777");
+                session.execute("SET wait_timeout = 777, innodb_lock_wait_timeout = 77, lock_wait_timeout = 7");
             }
             openAndSave(new SingleConnectionDataSource(connection, true));
             if (isMysql) {
-                assertThat(session.queryForObject("SELECT @@wait_timeout", Integer.class))
-                        .isEqualTo(777);
+                assertThat(session.queryForObject(
+                                "SELECT concat_ws(' ', @@wait_timeout, @@innodb_lock_wait_timeout, @@lock_wait_timeout)",
+                                String.class))
+                        .isEqualTo("777 77 7");
             }
             assertThat(connection.getNetworkTimeout()).isZero();
 
@@ -199,7 +202,8 @@ class ApplicationPoolTests {
         DataSource database = connect(TestDatabase.H2.create(folder));
         WorkerTable table =
                 new WorkerTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}), "shop");
-        WorkerStore store = new WorkerStore(table, new StoreStatus(Meters.NONE), failure -> {}).opened();
+        WorkerStore store =
+                new WorkerStore(table, Acknowledge.PREFER_STORED, new StoreStatus(Meters.NONE), failure -> {}).opened();
         save(table);
 
         new TransactionTemplate(new DataSourceTransactionManager(database)).executeWithoutResult(transaction -> {
@@ -354,18 +358,19 @@ class ApplicationPoolTests {
     @EnumSource
     void instancesCreateTheTablesAtTheSameTime(TestDatabase database) {
         String url = database.create(folder);
-        Runnable start = () -> openAndSave(connect(url));
+        Runnable start = () -> new WorkerTable(new ApplicationDatabase(connect(url)), "shop").open();
 
         Stream.generate(() -> CompletableFuture.runAsync(start, new SimpleAsyncTaskExecutor()))
                 .limit(3)
                 .toList()
                 .forEach(CompletableFuture::join);
 
+        openAndSave(connect(url));
         assertThat(names(url, "dispatch_cluster")).isEmpty();
         if (database == TestDatabase.POSTGRESQL || database == TestDatabase.SQLITE) {
             assertThat(new JdbcTemplate(connect(url))
                             .queryForList("SELECT version FROM dispatch_history", String.class))
-                    .containsExactly("1", "2");
+                    .containsExactly("1", "2", "3");
         }
     }
 }

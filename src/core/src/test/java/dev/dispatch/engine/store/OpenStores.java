@@ -6,14 +6,12 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.store.StoreTable.Row;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -62,19 +60,15 @@ final class OpenStores implements AfterEachCallback {
                 TestSettings.of("dispatch.store.url=" + url, "dispatch.store.username=" + PostgresqlServer.USER), null);
     }
 
-    private WorkerStore store(DispatchProperties settings, @Nullable BeanFactory application) {
+    WorkerStore store(DispatchProperties settings, @Nullable BeanFactory application) {
         WorkerStore store = WorkerStore.open(settings, application, new TaskFailures(Meters.NONE))
                 .orElseThrow();
         cleanUps.push(store::close);
         return store;
     }
 
-    static Map<Row, String> save(WorkerTable table, String... names) {
-        return table.save(Map.of(
-                SITES,
-                Stream.of(names)
-                        .map(name -> WorkerTableTests.worker(name, 1, "{}", null, 0))
-                        .toList()));
+    static void save(WorkerTable table, String... names) {
+        Checkpoints.save(table, Map.of(SITES, Checkpoints.workers(names)));
     }
 
     static JdbcTemplate sql(String url) {

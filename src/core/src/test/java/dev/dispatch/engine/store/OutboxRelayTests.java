@@ -2,20 +2,22 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.anyInt;
-import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.cluster.Mandate;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.ApplyOutbox;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,39 +25,33 @@ import org.junit.jupiter.params.provider.CsvSource;
 class OutboxRelayTests {
     private static final RosterId ROSTER = new RosterId("mails", 0);
 
-    private final WorkerRoster roster = WorkerRoster.stored(1);
-    private long term = 1;
     private boolean isWritable = true;
 
     @ParameterizedTest
-    @CsvSource({"1, true, 3", "2, true, 1", "1, false, 1"})
-    void restOfAPageWaitsIfTheMandateEndsAfterItsFirstRow(long nextTerm, boolean staysWritable, int applied) {
-        Rosters rosters = mock();
-        doAnswer(call -> {
-                    term = nextTerm;
-                    isWritable = staysWritable;
-                    return CompletableFuture.completedStage(
-                            call.<RosterCommand<?>>getArgument(1).run(roster));
-                })
-                .when(rosters)
-                .submit(anyInt(), any());
+    @CsvSource({"true, 3", "false, 1"})
+    void restOfAPageWaitsIfTheGateClosesAfterItsFirstRow(boolean staysWritable, int applied) {
+        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+        Mark stored = Objects.requireNonNull(roster.checkpoint()).to();
+        roster.compare(Mark.NONE, stored, 0);
+        RosterRequests requests = mock();
+        when(requests.submit(any(), any())).then(call -> {
+            isWritable = staysWritable;
+            Function<RosterId, ApplyOutbox> command = call.getArgument(1);
+            return call.<Set<RosterId>>getArgument(0).isEmpty()
+                    ? Map.of()
+                    : Map.of(ROSTER, command.apply(ROSTER).run(roster));
+        });
         OutboxRelay.Kind kind = mock();
-        when(kind.rosters()).thenReturn(rosters);
-        when(kind.term()).then(call -> term);
         when(kind.isWritable()).then(call -> isWritable);
-        try (SimulatedTable table = new SimulatedTable()) {
-            for (int id = 1; id <= 3; id++) {
-                Result worker = Result.ofNew("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
-                table.commit(new OutboxRow(Integer.MIN_VALUE + id, ROSTER, OutboxRow.Operation.ENLIST, 0, worker));
-            }
-            Database database = table.connect(() -> {}, () -> {}, () -> Mandate.ALWAYS, false, false)
-                    .database();
+        Result worker = Result.ofNew("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
+        List<Outbox.Committed> page = IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> new Outbox.Committed(ROSTER, new Receipt("Ada", id, 0), "ENLIST", worker, 1, id < 3))
+                .toList();
 
-            new OutboxRelay(database, Map.of(ROSTER.kind(), kind), InstantSource.system())
-                    .apply(Map.of(ROSTER, roster.unsaved(0)));
-        }
+        new OutboxRelay((rosters, after, ofMany) -> page, Map.of(ROSTER.kind(), kind), InstantSource.system())
+                .apply(Map.of(ROSTER, stored), requests);
 
-        assertThat(roster.extras().receipts()).hasSize(applied);
+        assertThat(Objects.requireNonNull(roster.checkpoint()).receipts()).hasSize(applied);
     }
 
     @Test

@@ -83,9 +83,13 @@ class QueryPlanTests {
         sql.execute("VACUUM ANALYZE dispatch_outbox, dispatch_workers");
         IntStream.range(0, WARM_UP).forEach(run -> lookUp.run());
         commit(ROWS, ROWS);
-        table.save(Map.of(
-                MAILS,
-                IntStream.range(0, ROWS).mapToObj(each -> ended("Mail " + each)).toList()));
+        Checkpoints.save(
+                table,
+                Map.of(
+                        MAILS,
+                        IntStream.range(0, ROWS)
+                                .mapToObj(each -> ended("Mail " + each))
+                                .toList()));
 
         assertThat(rowsRead(lookUp)).isZero();
     }
@@ -101,8 +105,10 @@ class QueryPlanTests {
         List<Outbox.Committed> rows = Outbox.first(table, Set.of(MAILS), OutboxCursor.START, PAGE);
         while (!rows.isEmpty()) {
             List<Receipt> page = rows.stream().map(Outbox.Committed::receipt).toList();
-            table.save(
-                    Map.of(MAILS, page.stream().map(row -> ended(row.name())).toList()), Map.of(MAILS, page), Map.of());
+            Checkpoints.save(
+                    table,
+                    Map.of(MAILS, page.stream().map(row -> ended(row.name())).toList()),
+                    Map.of(MAILS, page));
             rows = Outbox.firstOfMany(table, Set.of(MAILS), OutboxCursor.START, PAGE);
         }
     }

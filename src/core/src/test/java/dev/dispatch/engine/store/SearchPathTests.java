@@ -90,7 +90,7 @@ class SearchPathTests {
     @Test
     void hiddenTablesOfAnotherClusterAreIgnored() {
         String url = databaseWithAda();
-        new InstanceTable(stores.opened(connect(url))).register("billing", 0, "00");
+        new InstanceTable(stores.opened(connect(url))).register("billing", "00");
         createSecondTables(url);
 
         save(stores.opened(connect(url)), "Bob");
@@ -113,7 +113,7 @@ class SearchPathTests {
         WorkerStore store = stores.store(url + "?password=" + PostgresqlServer.PASSWORD);
 
         createSecondTables(url);
-        store.instances().register("shop", 0, "00");
+        store.instances().register("shop", "00");
 
         assertThat(store.findEnded("sites", 5, "Ada", 0)).isPresent();
         assertThat(names(url, "public.dispatch_cluster")).containsExactly("shop");

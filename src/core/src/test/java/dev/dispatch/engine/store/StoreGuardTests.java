@@ -221,7 +221,7 @@ class StoreGuardTests {
         stop();
         sql().execute("UPDATE dispatch_history SET version = '99' WHERE version = '2'");
 
-        assertRefused(file + " was written by a newer version of Dispatch (schema 99, this one knows 2)");
+        assertRefused(file + " was written by a newer version of Dispatch (schema 99, this one knows 3)");
     }
 
     private void assertRefused(String line) {

@@ -5,18 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.anyBoolean;
 import static org.mockito.ArgumentMatchers.anyInt;
-import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.anySet;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
-import dev.dispatch.engine.cluster.Mandate;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
+import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Results;
@@ -26,6 +30,7 @@ import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -33,6 +38,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.AbstractMap;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +52,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,12 +81,18 @@ class WorkerStoreTests {
     /** Each is one statement, or one transaction. */
     private final AtomicInteger connections = new AtomicInteger();
 
+    private final AtomicInteger commits = new AtomicInteger();
     private final AtomicInteger questionsForBackups = new AtomicInteger();
     private final AtomicInteger tokens = new AtomicInteger();
     private final JdbcTemplate sql;
     private final WorkerTable table;
     private final WorkerStore store;
-    private volatile Runnable onConnection = () -> {};
+
+    /** The clock of {@link #loop}, whose steps the tests take themselves. */
+    private final AtomicLong nanos = new AtomicLong(System.nanoTime());
+
+    private final CommitLoop loop;
+    private volatile Runnable onCommit = () -> {};
     private volatile CompletableFuture<Boolean> isConnected = completedFuture(true);
     private volatile CompletableFuture<Boolean> backupsAnswer = completedFuture(true);
 
@@ -88,15 +104,23 @@ class WorkerStoreTests {
             @Override
             public Connection getConnection() throws SQLException {
                 connections.incrementAndGet();
-                onConnection.run();
+
                 if (!isConnected.join()) {
                     throw new SQLException("Connection refused");
                 }
                 return super.getConnection();
             }
         };
-        table = new WorkerTable(pool, Dialect.SQLITE, "the store", "shop");
-        store = new WorkerStore(table, status, failures::add).opened();
+        table = new WorkerTable(pool, Dialect.SQLITE, "the store", "shop") {
+            @Override
+            public Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+                commits.incrementAndGet();
+                onCommit.run();
+                return super.commit(epoch, checkpoints, now);
+            }
+        };
+        store = new WorkerStore(table, Acknowledge.PREFER_STORED, status, failures::add).opened();
+        loop = loop(nanos::get);
         connections.set(0);
     }
 
@@ -110,57 +134,70 @@ class WorkerStoreTests {
         return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
     }
 
-    private void start() {
-        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)), false);
+    private static Instances instances() {
+        Instances instances = mock(Instances.class, withSettings().stubOnly());
+        when(instances.process()).thenReturn(HERE);
+        when(instances.permit()).thenReturn(Permit.ALWAYS);
+        return instances;
     }
 
-    private StoredRosters rosters() {
-        StoredRosters rosters = new StoredRosters(table, InstantSource.system(), () -> {});
-        rosters.kinds = kinds();
-        return rosters;
+    private void start() {
+        HazelcastInstance member = mock();
+        when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
+        store.connect(member, instances());
+        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)));
+    }
+
+    private CommitLoop loop(LongSupplier nanoTime) {
+        CommitLoop created = new CommitLoop(
+                table, Acknowledge.PREFER_STORED, status, failures::add, InstantSource.system(), nanoTime);
+        created.connect(instances(), new Acknowledgments(HERE, (caller, all) -> {}));
+        created.serve(kinds());
+        created.open();
+        return created;
     }
 
     private Rosters rosters(String kind) {
         Rosters rosters = mock(Rosters.class, withSettings().stubOnly());
         when(rosters.own()).thenReturn(OWN);
         when(rosters.all()).thenReturn(IntStream.range(0, 54).boxed().collect(Collectors.toSet()));
-        when(rosters.copy(anyInt())).then(call -> cluster.get(new RosterId(kind, call.getArgument(0))));
-        when(rosters.load(anyInt(), any()))
-                .then(call -> completedFuture(
-                        cluster.putIfAbsent(new RosterId(kind, call.getArgument(0)), call.getArgument(1)) == null));
+        when(rosters.isServed()).thenReturn(true);
         when(rosters.submit(anyInt(), any())).then(call -> {
-            Roster roster = cluster.get(new RosterId(kind, call.getArgument(0)));
-            return completedFuture(
-                    roster == null
-                            ? null
-                            : call.<RosterCommand<?>>getArgument(1).run(roster));
-        });
-        when(rosters.findUnsaved(any(), anyInt())).then(call -> {
-            Set<Integer> keys = call.getArgument(0);
-            Map<Integer, Roster.UnsavedChanges> answers = new HashMap<>();
-            cluster.forEach((id, roster) -> {
-                if (id.kind().equals(kind) && keys.contains(id.key())) {
-                    answers.put(id.key(), roster.unsaved(call.getArgument(1)));
-                }
-            });
-            return completedFuture(answers);
-        });
-        when(rosters.markSaved(anyInt(), anyLong(), anyLong(), anyBoolean())).then(call -> {
+            Object answer = process(new RosterId(kind, call.getArgument(0)), call.getArgument(1));
+            if (!(answer instanceof Checkpoint)) {
+                return completedFuture(answer);
+            }
             questionsForBackups.incrementAndGet();
-            boolean isRecorded = roster(new RosterId(kind, call.getArgument(0)))
-                    .markSaved(HERE, call.getArgument(2), call.getArgument(3));
-            return backupsAnswer.thenApply(answered -> isRecorded);
+            return backupsAnswer.thenApply(answered -> answer);
+        });
+        when(rosters.submit(anySet(), any())).then(call -> {
+            Map<Integer, Object> answers = new HashMap<>();
+            for (int key : call.<Set<Integer>>getArgument(0)) {
+                answers.computeIfAbsent(key, absent -> process(new RosterId(kind, key), call.getArgument(1)));
+            }
+            return completedFuture(answers);
         });
         return rosters;
     }
 
+    private @Nullable Object process(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
+        Map.Entry<Integer, Roster> entry = new AbstractMap.SimpleEntry<>(id.key(), cluster.get(id));
+        Object answer = command.process(entry);
+        cluster.compute(id, (key, before) -> entry.getValue());
+        return answer;
+    }
+
     private WorkerRoster roster(RosterId id) {
-        return (WorkerRoster) cluster.computeIfAbsent(id, missing -> {
-            WorkerRoster roster = WorkerRoster.stored(1);
-            UUID home = OWN.contains(id.key()) ? HERE : new UUID(0, 2);
-            exchange(roster, home, 0, List.of());
-            return roster;
-        });
+        return (WorkerRoster) Objects.requireNonNull(cluster.get(id));
+    }
+
+    /** Loads one empty roster without a loop. */
+    private void load(RosterId id) {
+        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+        Checkpoint first = Objects.requireNonNull(roster.checkpoint());
+        table.commit(0, Map.of(id, first), 0);
+        roster.compare(Mark.NONE, first.to(), 0);
+        cluster.put(id, roster);
     }
 
     private List<WorkerSnapshot> exchange(WorkerRoster roster, UUID home, int limit, List<Result> results) {
@@ -168,11 +205,12 @@ class WorkerStoreTests {
                         new Placement(home, "Gotham", Instant.EPOCH),
                         home,
                         "web-1",
-                        new Exchange.Request(Set.of(home), false, limit, false, false),
+                        new Exchange.Request(Set.of(home), false, limit, false, false, false),
                         tokens.getAndAdd(limit + 1),
                         Results.of(results),
                         new long[0],
-                        0))
+                        0,
+                        false))
                 .due();
     }
 
@@ -189,7 +227,7 @@ class WorkerStoreTests {
                         0))
                 .toList();
         exchange(roster(id), HERE, 0, results);
-        assertThat(roster(id).unsaved(0).waiting()).isZero();
+        assertThat(roster(id).summary().unsaved()).isZero();
     }
 
     private void enlist(RosterId id, String prefix, int count) {
@@ -208,8 +246,15 @@ class WorkerStoreTests {
                 sql.queryForObject("SELECT count(*) FROM dispatch_workers WHERE ended_at IS NULL", Integer.class));
     }
 
-    private static boolean saveNext(StoredRosters rosters) {
-        return rosters.saveNext(rosters.findUnsaved(rosters.own(), 0), () -> false);
+    /** Takes a step a second after the last. It loads the missing rosters, checks for lost rows, and saves all changes. */
+    private void review() {
+        nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        loop.step(false);
+    }
+
+    private void saveRest() {
+        assertThat(IntStream.range(0, 5).anyMatch(step -> loop.step(true) == StoreLoop.DONE))
+                .isTrue();
     }
 
     private static CompletableFuture<Void> inBackground(Runnable task) {
@@ -218,196 +263,166 @@ class WorkerStoreTests {
 
     @Test
     void startTakesAFewStatementsForAllRosters() {
-        StoredRosters rosters = rosters();
-        rosters.own().forEach(id -> enlist(id, "w", 2));
-        saveNext(rosters);
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 2));
+        review();
         cluster.clear();
+        CommitLoop next = loop(nanos::get);
         connections.set(0);
 
-        start();
-        store.awaitLoaded();
+        next.step(false);
 
-        assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.size() == 2);
-        assertThat(connections).hasValueLessThanOrEqualTo(4); // the kinds, one page; a second later old ends, a witness
+        assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.isLoaded() && roster.size() == 2);
+        assertThat(connections).hasValueLessThanOrEqualTo(4); // the marks, the outbox, one page, the fresh marks
     }
 
     @Test
     void changesOfAllRostersAreSavedTogether() {
-        StoredRosters rosters = rosters();
-        rosters.own().forEach(id -> enlist(id, "w", 1));
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 1));
 
-        assertThat(saveNext(rosters)).isFalse();
+        commits.set(0);
 
-        assertThat(connections).hasValue(1);
+        review();
+
+        assertThat(commits).hasValue(1);
         assertThat(living()).isEqualTo(7 * 53);
-        assertThat(cluster.values()).allMatch(roster -> roster.isSaved(roster.position()));
-    }
-
-    /** The row's term decides against an unsaved change of another side, once the row is loaded again. */
-    @Test
-    void saveOfAWholeRosterRaisesOnlyTheTermsOfChangedWorkers() {
-        StoredRosters rosters = rosters();
-        roster(FIRST).enter(1);
-        enlist(FIRST, "unchanged", 1);
-        saveNext(rosters);
-        cluster.clear();
-        roster(FIRST).enter(2);
-        roster(FIRST).restore(table.find(FIRST, "unchanged0").orElseThrow());
-        enlist(FIRST, "changed", 1);
-        new InstanceTable(table).register("shop", 0, "00");
-        table.obey(() -> new Mandate(Mandate.State.GRANTED, 3, 3, 0, ""));
-        table.acquire();
-
-        rosters.stale.add(FIRST);
-        saveNext(rosters);
-
-        assertThat(sql.queryForList("SELECT name || ' ' || term FROM dispatch_workers", String.class))
-                .containsExactlyInAnyOrder("unchanged0 1", "changed0 3");
+        assertThat(cluster.values())
+                .noneMatch(roster -> ((WorkerRoster) roster).summary().needsSave());
     }
 
     @Test
     void onlyUnlistedTurnsAreSavedAtTheEndAndTogether() {
-        StoredRosters rosters = rosters();
-        rosters.own().forEach(id -> enlist(id, "w", 2));
-        saveNext(rosters);
-        rosters.own().forEach(id -> takeTurns(id, 1));
-        sql.update("DELETE FROM dispatch_workers");
-        connections.set(0);
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 2));
+        review();
+        cluster.keySet().forEach(id -> takeTurns(id, 1));
+        sql.update("UPDATE dispatch_workers SET state = '0'");
+        commits.set(0);
 
-        rosters.saveRest();
+        saveRest();
 
-        assertThat(connections).hasValue(1);
-        assertThat(sql.queryForList("SELECT state FROM dispatch_workers", String.class))
+        assertThat(commits).hasValue(1);
+        assertThat(sql.queryForList("SELECT state FROM dispatch_workers WHERE state <> '0'", String.class))
                 .hasSize(7 * 53)
                 .containsOnly("2");
     }
 
     @Test
     void unlistedTurnIsSavedAfterItsWorkerAndItsRosterHaveMoved() {
-        StoredRosters rosters = rosters();
+        review();
         enlist(FIRST, "w", 2);
-        saveNext(rosters);
+        review();
         takeTurns(FIRST, 2);
         terminate(FIRST, "w0");
         enlist(FIRST, "new", 1);
-        saveNext(rosters);
+        review();
         cluster.put(
                 FIRST, WorkerRoster.of(roster(FIRST).snapshot(), roster(FIRST).extras()));
-        sql.update("DELETE FROM dispatch_workers");
+        sql.update("UPDATE dispatch_workers SET state = '0'");
 
-        rosters.saveRest();
+        saveRest();
 
-        assertThat(sql.queryForList("SELECT name FROM dispatch_workers", String.class))
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers WHERE state <> '0'", String.class))
                 .containsExactly("w1");
     }
 
     /** Each batch takes 10 s by the clock of the loop, and waits until the stop has read that clock. */
     @Test
     void stopWaitsForAsLongAsTheLastSaveMakesProgress() {
-        enlist(FIRST, "w", 15_000);
-        StoredRosters earlier = rosters();
-        await().until(() -> !saveNext(earlier));
-        takeTurns(FIRST, 15_000);
-        AtomicLong nanos = new AtomicLong();
+        review();
+        List<RosterId> ids =
+                Stream.of("a", "b", "c").map(kind -> new RosterId(kind, 0)).toList();
+        ids.forEach(id -> enlist(id, "w", 3_000));
+        review();
+        ids.forEach(id -> takeTurns(id, 3_000));
+        long start = nanos.get();
         AtomicLong seen = new AtomicLong();
         Thread stopping = Thread.currentThread();
-        StoreLoop loop = new StoreLoop(table, status, failures::add, InstantSource.system(), () -> {
+        CommitLoop last = loop(() -> {
             long now = nanos.get();
             seen.updateAndGet(before -> Thread.currentThread().equals(stopping) ? now : before);
             return now;
         });
-        onConnection = () -> {
-            if (roster(FIRST).unsaved(0).waiting() > 0) {
-                long now = nanos.addAndGet(Duration.ofSeconds(10).toNanos());
-                await().until(() -> seen.get() == now);
-            }
+        onCommit = () -> {
+            long now = nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+            await().until(() -> seen.get() == now);
         };
-        loop.serve(kinds(), false);
-        loop.start();
+        last.start();
 
-        loop.stop(() -> false);
+        last.stop(() -> false);
 
-        assertThat(Duration.ofNanos(nanos.get())).hasSeconds(30);
+        assertThat(Duration.ofNanos(nanos.get() - start)).hasSeconds(30);
         assertThat(sql.queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
                 .containsExactly("2");
     }
 
     @Test
     void lastSaveEndsWhileOthersGoOnEnlisting() {
-        StoredRosters rosters = rosters();
+        review();
         enlist(FIRST, "w", 6_000);
-        onConnection = () -> {
-            assertThat(connections).hasValueLessThan(10);
-            enlist(FIRST, "late " + connections + " ", 6_000);
-        };
+        onCommit = () -> enlist(FIRST, "late " + commits + " ", 6_000);
 
-        rosters.saveRest();
+        saveRest();
 
         assertThat(sql.queryForList("SELECT name FROM dispatch_workers WHERE name LIKE 'w%'", String.class))
                 .hasSize(6_000);
-        onConnection = () -> {};
     }
 
     @Test
-    void backlogIsSavedInBatches() {
-        StoredRosters rosters = rosters();
-        enlist(FIRST, "w", 5_400);
+    void callWaitsForOneBatchOfABacklogAtMost() {
+        review();
+        RosterId called = new RosterId("g", 52);
+        Stream.of("a", "b", "c").forEach(kind -> enlist(new RosterId(kind, 0), "w", 3_000));
+        List<Integer> savedBefore = new ArrayList<>();
+        onCommit = () -> {
+            savedBefore.add(living());
+            if (savedBefore.size() == 1) {
+                enlist(called, "w", 1);
+                loop.requestSave(called.kind(), called.key());
+            }
+        };
 
-        assertThat(saveNext(rosters)).isTrue();
-        assertThat(roster(FIRST).unsaved(0).waiting()).isPositive().isEqualTo(5_400 - living());
+        review();
 
-        assertThat(saveNext(rosters)).isFalse();
-        assertThat(living()).isEqualTo(5_400);
-    }
-
-    @Test
-    void rostersTakeTurnsWhenASaveIsLate() {
-        StoredRosters rosters = rosters();
-        RosterId last = new RosterId("g", 52);
-        enlist(FIRST, "w", 12_000);
-        enlist(last, "w", 1);
-
-        assertThat(rosters.saveNext(rosters.findUnsaved(rosters.own(), 0), () -> true))
-                .isTrue();
-        assertThat(roster(last).unsaved(0).waiting()).isOne();
-        rosters.saveNext(rosters.findUnsaved(rosters.own(), 0), () -> true);
-
-        assertThat(roster(last).unsaved(0).waiting()).isZero();
-        assertThat(roster(FIRST).unsaved(0).waiting()).isPositive();
+        assertThat(savedBefore).containsExactly(0, 3_000, 6_001);
+        assertThat(living()).isEqualTo(9_001);
     }
 
     @Test
     void laterSaveDoesNotHideThatLoadedRowsAreLost() {
-        enlist(FIRST, "old", 3);
-        saveNext(rosters());
-        cluster.clear();
-        StoredRosters rosters = rosters();
-        rosters.load(rosters.own(), () -> false);
-        assertThat(rosters.hasLostWitness(rosters.own())).isFalse();
+        Checkpoints.save(table, Map.of(FIRST, Checkpoints.workers("Ada", "Bob", "Eve")));
+        review();
+        review();
 
         sql.update("DELETE FROM dispatch_workers");
         enlist(FIRST, "new", 1);
-        saveNext(rosters);
-
+        loop.requestSave(FIRST.kind(), FIRST.key());
+        loop.step(false);
         assertThat(living()).isOne();
-        assertThat(rosters.hasLostWitness(rosters.own())).isTrue();
+
+        review();
+        review();
+        assertThat(living()).isEqualTo(4);
     }
 
     @Test
     void oldEndDoesNotHideThatRowsAreLost() {
-        StoredRosters rosters = rosters();
-        rosters.own().forEach(id -> enlist(id, "w", 1));
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 1));
         enlist(FIRST, "ended", 1);
-        saveNext(rosters);
+        review();
         roster(FIRST).terminate(UUID.randomUUID(), WorkerSelection.matching("ended"), LONG_AGO);
-        saveNext(rosters);
-        for (int check = 0; check < 3; check++) {
-            assertThat(rosters.hasLostWitness(rosters.own())).isFalse();
-        }
+        review();
+        commits.set(0);
+        IntStream.range(0, 3).forEach(check -> review());
+        assertThat(commits).hasValue(0);
 
         sql.update("DELETE FROM dispatch_workers");
 
-        assertThat(rosters.hasLostWitness(rosters.own())).isTrue();
+        review();
+        review();
+        assertThat(living()).isEqualTo(7 * 53);
     }
 
     @Test
@@ -441,6 +456,7 @@ class WorkerStoreTests {
 
     @Test
     void stopSavesAllChangesOfAnotherInstance() {
+        load(OF_ANOTHER_INSTANCE);
         enlist(OF_ANOTHER_INSTANCE, "w", 5_400);
         start();
 
@@ -451,32 +467,33 @@ class WorkerStoreTests {
 
     @Test
     void endsWaitForTheirBackupsWhichAreAskedTogether() {
-        StoredRosters rosters = rosters();
+        review();
         List<RosterId> ids = List.of(FIRST, new RosterId("g", 52));
         ids.forEach(id -> enlist(id, "w", 1));
-        saveNext(rosters);
+        review();
         ids.forEach(id -> terminate(id, ""));
 
-        assertEndsWaitForBackups(() -> saveNext(rosters), 2);
+        assertEndsWaitForBackups(this::review, 2);
     }
 
     @Test
     void endsAtAnotherInstanceWaitForTheirBackups() {
-        StoredRosters rosters = rosters();
+        load(OF_ANOTHER_INSTANCE);
         enlist(OF_ANOTHER_INSTANCE, "w", 1);
-        rosters.saveRest();
+        loop(nanos::get).step(true);
         terminate(OF_ANOTHER_INSTANCE, "");
 
-        assertEndsWaitForBackups(rosters::saveRest, 1);
+        assertEndsWaitForBackups(this::saveRest, 1);
     }
 
     @Test
     void newWorkerIsSavedOnlyWhenTheBackupsHaveIt() {
-        StoredRosters rosters = rosters();
+        review();
         enlist(FIRST, "w", 1);
+        questionsForBackups.set(0);
         backupsAnswer = new CompletableFuture<>();
 
-        CompletableFuture<Void> saved = inBackground(() -> saveNext(rosters));
+        CompletableFuture<Void> saved = inBackground(this::review);
 
         await().until(() -> questionsForBackups.get() == 1);
         int early = living();
@@ -498,38 +515,23 @@ class WorkerStoreTests {
         assertThat(living()).isZero();
     }
 
-    /** Makes more changes than a roster lists. */
-    private void overflow(RosterId id) {
-        while (!roster(id).unsaved(0).overflowed()) {
-            roster(id).steer(UUID.randomUUID(), WorkerSelection.matching(""), WorkerRoster.Steering.PAUSE, LONG_AGO);
-        }
-    }
-
     @Test
     void rosterThatHasOverflowedIsSavedWhole() {
-        StoredRosters rosters = rosters();
+        review();
         enlist(FIRST, "old", 3);
-        saveNext(rosters);
+        review();
         terminate(FIRST, "old");
         enlist(FIRST, "new", 100);
-        overflow(FIRST);
+        enlist(FIRST, "brief", 66_000);
+        terminate(FIRST, "brief");
+        assertThat(roster(FIRST).summary().unsaved())
+                .as("the roster has forgotten ends")
+                .isLessThan(66_000);
 
-        saveNext(rosters);
+        review();
 
         assertThat(living()).isEqualTo(100);
-        assertThat(roster(FIRST).isSaved(roster(FIRST).position())).isTrue();
-    }
-
-    @Test
-    void mergedRosterOfAnotherInstanceIsSavedWholeAtTheEnd() {
-        enlist(OF_ANOTHER_INSTANCE, "w", 3);
-        Roster side = roster(OF_ANOTHER_INSTANCE);
-        side.markSaved(new UUID(0, 2), side.position(), false);
-        cluster.put(OF_ANOTHER_INSTANCE, Roster.merge(side, side));
-
-        rosters().saveRest();
-
-        assertThat(living()).isEqualTo(3);
+        assertThat(roster(FIRST).summary().needsSave()).isFalse();
     }
 
     @Test
@@ -552,6 +554,8 @@ class WorkerStoreTests {
 
     @Test
     void startDoesNotWaitForAStoreThatFails() {
+        load(FIRST);
+        connections.set(0);
         isConnected = completedFuture(false);
 
         assertThat(store.sample("a")).isEmpty();

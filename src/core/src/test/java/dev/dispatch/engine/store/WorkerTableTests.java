@@ -7,10 +7,13 @@ import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.ManualRuns;
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -109,14 +112,13 @@ class WorkerTableTests {
                 0,
                 Roster.NEVER,
                 0,
-                0,
                 null);
         long next = failure == null ? Roster.NEVER : NOW + 7;
         return new WorkerSnapshot(name, task, NOW, 3, next, endedAt, endedAt == 0 ? null : Cause.TERMINATED);
     }
 
     private void save(WorkerSnapshot... workers) {
-        table.save(Map.of(SITES, List.of(workers)));
+        Checkpoints.save(table, Map.of(SITES, List.of(workers)));
     }
 
     private Roster load(RosterId roster) {
@@ -125,10 +127,13 @@ class WorkerTableTests {
 
     private Map<RosterId, Roster> load(Set<RosterId> rosters) {
         Map<RosterId, Roster> loaded = new HashMap<>();
-        table.load(rosters, NOW, complete -> {
-            complete.forEach((id, roster) -> assertThat(loaded.put(id, roster)).isNull());
-            return 0;
-        });
+        Map<RosterId, WorkerRoster> empty =
+                rosters.stream().collect(Collectors.toMap(id -> id, id -> WorkerRoster.stored(Mark.NONE, 1)));
+        table.fill(
+                empty,
+                NOW,
+                complete -> complete.forEach(
+                        (id, roster) -> assertThat(loaded.put(id, roster)).isNull()));
         return loaded;
     }
 
@@ -153,37 +158,23 @@ class WorkerTableTests {
         assertThat(table.kinds()).containsExactly("sites");
     }
 
+    /** Each pair of rows that can meet. The marks decide the order of saves, so no column does. */
     @Test
-    void laterVersionWinsAndAnEndIsFinal() {
-        save(worker("Ada", 7, "7", null, 0));
-        save(worker("Ada", 6, "6", null, 0));
-        assertThat(state("Ada")).isEqualTo("7");
-        save(worker("Ada", 8, "8", null, 0));
-        assertThat(state("Ada")).isEqualTo("8");
-        save(worker("Ada", 8, "8", null, NOW + 1));
-        save(worker("Ada", 9, "9", null, 0));
-        assertThat(state("Ada")).isEqualTo("none");
-    }
-
-    /** Each pair of rows that can meet. MySQL assigns the columns one by one, and checks the condition for each. */
-    @Test
-    void rowIsReplacedWholeOrNotAtAll() {
+    void anyRowIsReplacedWhole() {
         List<WorkerSnapshot> olds = new ArrayList<>();
         List<WorkerSnapshot> nexts = new ArrayList<>();
         for (int pair = 0; pair < 256; pair++) {
             olds.add(variant("w" + pair, "\"old\"", pair >> 4));
             nexts.add(variant("w" + pair, "\"next\"", pair));
         }
-        table.save(Map.of(SITES, olds));
-        table.save(Map.of(SITES, nexts));
+        Checkpoints.save(table, Map.of(SITES, olds));
+        Checkpoints.save(table, Map.of(SITES, nexts));
 
-        for (int pair = 0; pair < olds.size(); pair++) {
-            WorkerSnapshot old = olds.get(pair);
-            WorkerSnapshot next = nexts.get(pair);
-            assertThat(table.find(SITES, old.name()))
+        for (WorkerSnapshot next : nexts) {
+            assertThat(table.find(SITES, next.name()))
                     .get()
                     .usingRecursiveComparison()
-                    .isEqualTo(table.replaces(old, next) ? next : old);
+                    .isEqualTo(next);
         }
     }
 
@@ -218,7 +209,7 @@ class WorkerTableTests {
         Map<RosterId, List<WorkerSnapshot>> saved =
                 names.stream().collect(Collectors.toMap(kind -> new RosterId(kind, 5), kind -> workers));
 
-        assertThat(table.save(saved)).isEmpty();
+        Checkpoints.save(table, saved);
 
         assertThat(table.kinds()).containsExactlyInAnyOrderElementsOf(names);
         assertThat(load(saved.keySet()))
@@ -265,24 +256,6 @@ class WorkerTableTests {
     }
 
     @Test
-    void lateSaveDoesNotLowerTheTurnThatAMergeHasRaised() {
-        WorkerSnapshot before = worker("Ada", 7, "7", null, 0);
-        save(new WorkerSnapshot("Ada", before.state(), NOW, 9, Roster.NEVER, 0, null));
-        save(before);
-        assertThat(load(SITES).find("Ada")).returns(9, WorkerSnapshot::turns);
-    }
-
-    @Test
-    void missingWorkersEndAndOldEndsAreDeleted() {
-        save(worker("Ada", 1, "1", null, 0), worker("Bob", 1, "1", null, 0));
-        table.endMissing(SITES, Map.of("Bob", NOW), NOW + 1);
-        assertThat(state("Ada")).isEqualTo("none");
-        assertThat(state("Bob")).isEqualTo("1");
-        table.maintain(Set.of(SITES), NOW + 4_000_000);
-        assertThat(rows()).containsExactly("Bob");
-    }
-
-    @Test
     void newDeadlineIsSavedUnderTheSameVersion() {
         save(worker("Ada", 7, "7", null, 0));
         WorkerEntry task = new WorkerEntry(
@@ -299,7 +272,6 @@ class WorkerTableTests {
                 Long.MIN_VALUE,
                 NOW + 9,
                 -3,
-                7_000_001,
                 null);
         WorkerSnapshot rescheduled = new WorkerSnapshot("Ada", task, NOW, 3, NOW + 5, 0, null);
 
@@ -333,7 +305,7 @@ class WorkerTableTests {
             }
         }
         saved.put(SITES, List.of(worker("Large", 1, '"' + "x".repeat(70_000) + '"', null, 0)));
-        table.save(saved);
+        Checkpoints.save(table, saved);
 
         for (int oneIn : List.of(1, 2, 2, 3, 5)) {
             Set<RosterId> own = saved.keySet().stream()
@@ -356,7 +328,7 @@ class WorkerTableTests {
     @Test
     void deletionKeepsRecentEndsAndOtherRosters() {
         List<WorkerSnapshot> old = List.of(worker("Old", 1, "1", null, NOW - 4_000_000));
-        table.save(Map.of(SITES, old, new RosterId("sites", 6), old, new RosterId("mails", 5), old));
+        Checkpoints.save(table, Map.of(SITES, old, new RosterId("sites", 6), old, new RosterId("mails", 5), old));
         save(worker("Recent", 1, "1", null, NOW - 1));
 
         table.maintain(Set.of(SITES), NOW);
@@ -379,7 +351,8 @@ class WorkerTableTests {
         table.expect(Map.of("sites", Duration.ofDays(7), "mails", Duration.ZERO));
         save(ended("Week", NOW - 7 * DAY), ended("Older", NOW - 7 * DAY - 1), worker("Ada", 1, "1", null, 0));
         RosterId mails = new RosterId("mails", 5);
-        table.save(Map.of(mails, List.of(ended("Hour", NOW - 3_600_000), ended("Earlier", NOW - 3_600_001))));
+        Checkpoints.save(
+                table, Map.of(mails, List.of(ended("Hour", NOW - 3_600_000), ended("Earlier", NOW - 3_600_001))));
 
         table.maintain(Set.of(SITES, mails), NOW);
 
@@ -389,8 +362,8 @@ class WorkerTableTests {
     @Test
     void onlyTheLatestEndsOfAKindStayBeyondTheHour() {
         RosterId other = new RosterId("sites", 6);
-        table.save(Map.of(other, List.of(ended("Second", NOW - 2 * DAY))));
-        table.save(Map.of(new RosterId("mails", 5), List.of(ended("Mail", NOW))));
+        Checkpoints.save(table, Map.of(other, List.of(ended("Second", NOW - 2 * DAY))));
+        Checkpoints.save(table, Map.of(new RosterId("mails", 5), List.of(ended("Mail", NOW))));
         save(
                 ended("First", NOW - DAY),
                 ended("Third", NOW - 3 * DAY),
@@ -414,14 +387,14 @@ class WorkerTableTests {
     }
 
     private WorkerStore store() {
-        return new WorkerStore(table, new StoreStatus(Meters.NONE), failure -> {});
+        return new WorkerStore(table, Acknowledge.PREFER_STORED, new StoreStatus(Meters.NONE), failure -> {});
     }
 
     @Test
     void endsAreFoundAndListedLatestFirst() {
         save(ended("b", NOW - 1), ended("c", NOW - DAY), ended("Old", NOW - DAY - 1), worker("Ada", 1, "1", null, 0));
-        table.save(Map.of(new RosterId("sites", 6), List.of(ended("a", NOW - 1), ended("d", NOW))));
-        table.save(Map.of(new RosterId("mails", 5), List.of(ended("a", NOW - 1))));
+        Checkpoints.save(table, Map.of(new RosterId("sites", 6), List.of(ended("a", NOW - 1), ended("d", NOW))));
+        Checkpoints.save(table, Map.of(new RosterId("mails", 5), List.of(ended("a", NOW - 1))));
 
         assertThat(listed("", NOW - DAY, 0, 10)).containsExactly("d", "b", "a", "c");
         assertThat(listed("", NOW - DAY, 0, 2)).containsExactly("d", "b");
@@ -448,20 +421,6 @@ class WorkerTableTests {
         }
     }
 
-    /** Such as a worker that returns with a merge after hours. MySQL checks the condition again after it has assigned {@code ended_at}. */
-    @Test
-    void endThatIsOlderThanAnHourYieldsToAnyWorker() {
-        table.expect(Map.of("sites", Duration.ofDays(7)));
-        save(ended("Same", NOW + 1), ended("Earlier", NOW + 1), ended("Recent", NOW + DAY - 3_600_000));
-        table.maintain(Set.of(SITES), NOW + DAY);
-        WorkerSnapshot same = worker("Same", 0, "2", null, 0);
-        WorkerSnapshot earlier = new WorkerSnapshot("Earlier", same.state(), NOW - 5, 0, NOW, 0, null);
-
-        save(same, earlier, worker("Recent", 2, "2", null, 0));
-
-        assertThat(load(SITES).living()).containsExactlyInAnyOrder(same, earlier);
-    }
-
     private static WorkerSnapshot withHistory(String name, long endedAt, @Nullable Cause how) {
         History failed = History.of(NOW - 7, 5, History.Outcome.FAILED, "web-1", "No \"answer\" 🦸", "0af7");
         History history = History.of(NOW, 3, History.Outcome.FINISHED, "web-2", null, null)
@@ -482,7 +441,6 @@ class WorkerTableTests {
                 0,
                 Roster.NEVER,
                 0,
-                0,
                 history);
         return new WorkerSnapshot(name, entry, NOW, 3, Roster.NEVER, endedAt, how);
     }
@@ -493,7 +451,7 @@ class WorkerTableTests {
                 withHistory("Finished", NOW + 2, Cause.FALLEN), withHistory("Terminated", NOW + 1, Cause.TERMINATED));
         save(worker("Finished", NOW + 9, "1", null, 0), withHistory("Living", 0, null));
 
-        table.save(Map.of(SITES, ends));
+        Checkpoints.save(table, Map.of(SITES, ends));
 
         assertThat(store().listEnded("sites", "", 0, 0, 10).workers()).isEqualTo(ends);
         assertThat(load(SITES).living()).containsExactly(withHistory("Living", 0, null));
