@@ -11,8 +11,12 @@ import java.util.stream.Stream;
  * several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
  * <p>Names have 1 to 64 characters. Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer
- * within ten seconds, if this instance is stopping, or if new states do not fit into the heaps. When a method returns, its change survives
- * the loss of one of several instances, and with a store a graceful stop of all.
+ * within ten seconds, if this instance is stopping or may not act, if the store rejects the worker, or if new states do not fit into the heaps.
+ * The change may still be made then, but never twice.
+ *
+ * <p>When a method returns, its change survives the loss of one of several instances. With a store, the database has committed the change
+ * by then, so it also survives a crash of all. While the store is away, methods return as soon as the backups have the change. The setting
+ * {@code dispatch.store.acknowledge} chooses other rules.
  *
  * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state is too large or would not
  * come back equal from JSON.

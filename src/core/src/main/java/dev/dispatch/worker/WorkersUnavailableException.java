@@ -3,7 +3,7 @@ package dev.dispatch.worker;
 import dev.dispatch.registry.RegistryUnavailableException;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster cannot answer now. The message says why, and whether the change may have been made. */
+/** The cluster or its store cannot confirm a call now. The message says why, and whether the change may have been made. */
 public class WorkersUnavailableException extends RegistryUnavailableException {
     public WorkersUnavailableException(String message, @Nullable Throwable cause) {
         super(message, cause);
