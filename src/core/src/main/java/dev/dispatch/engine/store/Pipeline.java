@@ -55,6 +55,11 @@ final class Pipeline {
         String sql = sent.stream().map(Queued::sql).collect(Collectors.joining(";"));
         jdbc.execute(sql, (PreparedStatementCallback<PreparedStatement>) statement -> {
             bind(statement, sent);
+            if (!joinsStatements && !sql.startsWith("SELECT ")) {
+                // For execute(), the driver of MySQL would first ask the server whether the session may write
+                sent.get(0).result().accept(statement.executeUpdate());
+                return statement;
+            }
             for (int index = 0; index < sent.size(); index++) {
                 boolean hasRows = index == 0 ? statement.execute() : statement.getMoreResults();
                 report(statement, hasRows, sent.get(index).result());
