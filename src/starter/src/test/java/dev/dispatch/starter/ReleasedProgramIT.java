@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program that was compiled against a released starter runs on today's, and continues with what it stored. */
 class ReleasedProgramIT {
-    private static final String RELEASE = "732c7881";
+    static final String RELEASE = "732c7881";
     private static final Path SOURCES = Path.of("src/starter/src/test/resources/released", RELEASE);
     private static final String OPEN = "The shop is open";
     private static final String TESTED = "Tested [at=1, cron=3, every=3, fail=0, later=2, never=0, once=1]";

@@ -83,4 +83,25 @@ class SchemaTests {
         assertThat(openReleased(released)).isZero();
         assertThat(flyway("classpath:" + scripts)).isZero();
     }
+
+    @Test
+    void upgradeBesideARunningInstanceKeepsTheHistoryThatItAccepts() {
+        Flyway.configure()
+                .dataSource(source)
+                .locations(scripts)
+                .table("dispatch_history")
+                .baselineOnMigrate(true)
+                .baselineVersion("0")
+                .target("2")
+                .load()
+                .migrate();
+        JdbcTemplate sql = new JdbcTemplate(source);
+        sql.update("INSERT INTO dispatch_instances VALUES ('earlier', 'shop', '', 'web-1', '', 1, NULL, 0, 0, 0)");
+
+        open();
+
+        assertThat(sql.queryForList("SELECT * FROM dispatch_marks")).isEmpty();
+        assertThat(sql.queryForObject("SELECT max(version) FROM dispatch_history", String.class))
+                .isEqualTo("2");
+    }
 }

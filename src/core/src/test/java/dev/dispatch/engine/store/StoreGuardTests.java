@@ -98,7 +98,11 @@ class StoreGuardTests {
         sql().execute(
                         "CREATE TRIGGER picky BEFORE INSERT ON dispatch_workers WHEN NEW.name LIKE 'Bob%'  BEGIN SELECT RAISE(ABORT, 'not Bob'); END");
 
-        Stream.of("Ada", "Bob", "Bobby", "Eve").forEach(name -> items.enlist(name, ASLEEP));
+        items.enlist("Ada", ASLEEP);
+        Stream.of("Bob", "Bobby")
+                .forEach(name ->
+                        assertThatThrownBy(() -> items.enlist(name, ASLEEP)).hasMessageContaining("rejects " + name));
+        items.enlist("Eve", ASLEEP);
 
         awaitStored("Ada", "Eve");
         await().until(() -> gauge("dispatch.store.safe") == 0 && gauge("dispatch.store.unsaved") == 2);
@@ -119,7 +123,7 @@ class StoreGuardTests {
         awaitStored("Ada");
         sql().execute("CREATE TRIGGER picky BEFORE UPDATE ON dispatch_workers BEGIN SELECT RAISE(ABORT, 'no'); END");
 
-        items.terminate("Ada");
+        assertThatThrownBy(() -> items.terminate("Ada")).hasMessageContaining("rejects Ada");
 
         await().until(() -> gauge("dispatch.store.safe") == 0);
         sql().execute("DROP TRIGGER picky");
@@ -135,8 +139,8 @@ class StoreGuardTests {
 
         assertThatThrownBy(() -> items.enlist("Bob", ASLEEP))
                 .isInstanceOf(WorkersUnavailableException.class)
-                .hasMessageContaining("the store has not confirmed it yet");
-        assertThat(items.enlist("Ada", ASLEEP)).as("in another roster").isTrue();
+                .hasMessageContaining("The store rejects Bob");
+        assertThat(items.enlist("Ada", ASLEEP)).isTrue();
 
         sql().execute("DROP TRIGGER picky");
         awaitStored("Ada", "Bob");
