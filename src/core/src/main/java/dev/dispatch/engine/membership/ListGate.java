@@ -244,7 +244,7 @@ public final class ListGate implements Gate {
         if (before.isGranted()) {
             timer.restart(now);
         }
-        if (!timer.hasExpired(isFresh ? side : null, now) || (isRejoining && before.isDenied())) {
+        if (isRejoining || !timer.hasExpired(isFresh ? side : null, now)) {
             return before.isDenied() ? before : Permit.PENDING;
         }
         return deny(before, side != null && isFresh ? denials.explain(side, hasActed) : Denials.withoutDatabase(side));
