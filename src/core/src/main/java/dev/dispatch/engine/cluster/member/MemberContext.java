@@ -16,6 +16,7 @@ import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
 import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
 import dev.dispatch.engine.settings.StartRefusedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -96,7 +97,7 @@ final class MemberContext extends DefaultNodeContext {
         Greeting greeting = new Greeting(node, tls);
         node.hazelcastInstance.getUserContext().put(GREETING, greeting);
         if (join.getTcpIpConfig().isEnabled()) {
-            return new ReachabilityJoiner(node, greeting);
+            return new ReachabilityJoiner(node, greeting, directory == null ? List::of : directory::addresses);
         }
         return join.getMulticastConfig().isEnabled() ? multicastJoiner(node, greeting) : null;
     }

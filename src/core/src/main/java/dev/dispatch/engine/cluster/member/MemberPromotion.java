@@ -16,8 +16,6 @@ import com.hazelcast.spi.impl.operationservice.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,15 +92,6 @@ public final class MemberPromotion {
         if (node.isMaster()) {
             node.partitionService.memberRemoved(member); // forgets its requests, and plans migrations anew
         }
-    }
-
-    /** Whether each partition has as many copies as it should have, as far as this member knows. A local read. */
-    public static boolean isReplicated(HazelcastInstance hazelcast, int backups) {
-        Node node = node(hazelcast);
-        int copies = Math.min(backups + 1, node.getClusterService().getSize(member -> !member.isLiteMember()));
-        return Stream.of(node.partitionService.getInternalPartitions())
-                .allMatch(
-                        partition -> IntStream.range(0, copies).allMatch(index -> partition.getReplica(index) != null));
     }
 
     static Node node(HazelcastInstance hazelcast) {

@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ReflectionUtils;
 
@@ -43,10 +45,17 @@ public class MemberReset {
     private static final Logger log = LoggerFactory.getLogger(MemberReset.class);
 
     private final HazelcastInstance hazelcast;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
     private CompletableFuture<Void> latest = CompletableFuture.completedFuture(null);
 
-    public MemberReset(HazelcastInstance hazelcast) {
+    MemberReset(HazelcastInstance hazelcast) {
         this.hazelcast = hazelcast;
+    }
+
+    /** Resets wait for this call, because they would fail a start that is sending schemas or adding listeners. */
+    @EventListener(ContextRefreshedEvent.class)
+    void start() {
+        started.complete(null);
     }
 
     /** Turns merges off. Must be called after all maps are configured. */
@@ -78,7 +87,7 @@ public class MemberReset {
     public synchronized CompletableFuture<Void> rejoin(Collection<InetSocketAddress> listed) {
         if (latest.isDone()) {
             List<InetSocketAddress> targets = List.copyOf(listed);
-            latest = CompletableFuture.runAsync(() -> run(targets), task -> {
+            latest = started.thenRunAsync(() -> run(targets), task -> {
                 Thread thread = new Thread(task, "member-reset");
                 thread.setDaemon(true);
                 thread.start();

@@ -15,8 +15,10 @@ import dev.dispatch.engine.settings.Terms;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,9 +29,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Finds other members by TCP: a cluster to join at the start, and the other half of a split to merge with. It considers only members that
@@ -48,16 +52,30 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Executor PROBES = task -> new Thread(task, "probe").start();
 
+    /** How long a start goes on asking silent instances that have a heartbeat in the database. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private static final long JOIN_MILLIS = 1_000;
+
     private final Greeting greeting;
+    private final Supplier<List<InetSocketAddress>> living;
     private Set<Address> lastUnreachable = Set.of();
 
     /** The members that have answered or called during the start. */
     private final Set<Address> found = ConcurrentHashMap.newKeySet();
 
+    /** The addresses that have accepted a connection during the start, but not answered. */
+    private final Set<Address> silent = new HashSet<>();
+
+    /** The number of callers that are being probed. */
+    private final AtomicInteger callers = new AtomicInteger();
+
     private volatile boolean starts = true;
 
-    ReachabilityJoiner(Node node, Greeting greeting) {
+    /** {@code living} supplies the addresses of the instances that have a heartbeat in the database. */
+    ReachabilityJoiner(Node node, Greeting greeting, Supplier<List<InetSocketAddress>> living) {
         super(node);
+        this.living = living;
         this.greeting = greeting;
     }
 
@@ -76,9 +94,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
             if (answer == Greeting.Answer.MEMBER) {
                 found.add(address);
             } else if (answer == Greeting.Answer.SILENCE) {
-                logger.warning(Terms.of(
-                                "%s:%d is in use but does not answer; joining without it. It may be a frozen instance or another program")
-                        .formatted(address.getHost(), address.getPort()));
+                silent.add(address);
             }
         });
     }
@@ -88,9 +104,14 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     public void connectionAdded(ServerConnection connection) {
         Address caller = connection.getRemoteAddress();
         if (starts && caller != null && !found.contains(caller)) {
+            callers.incrementAndGet();
             PROBES.execute(() -> {
-                if (greeting.isMember(caller)) {
-                    found.add(caller);
+                try {
+                    if (greeting.isMember(caller)) {
+                        found.add(caller);
+                    }
+                } finally {
+                    callers.decrementAndGet();
                 }
             });
         }
@@ -99,14 +120,61 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     @Override
     public void connectionRemoved(ServerConnection connection) {}
 
+    /** Refuses to vote for a caller that is not a voter here yet. Otherwise this member could elect the caller, and then itself. */
+    @Override
+    public boolean isClaimingMastership() {
+        return super.isClaimingMastership() || callers.get() > 0;
+    }
+
     @Override
     public void doJoin() {
         if (MemberReset.isRejoining(node)) {
             MemberReset.join(node, getTargetAddress());
         } else {
+            awaitSilentInstances();
             super.doJoin();
         }
         starts = false;
+    }
+
+    /**
+     * Asks silent instances again as long as the database says that they live, unless another member admits this one. On a busy host, the first
+     * TLS handshake of a process can take longer than a greeting waits, and this member would start a second cluster.
+     */
+    private void awaitSilentInstances() {
+        long start = System.nanoTime();
+        while (shouldRetry() && !ProcessShutdown.inProgress() && System.nanoTime() - start < PATIENCE.toNanos()) {
+            List<Address> awaited = living.get().stream()
+                    .map(Address::new)
+                    .filter(silent::contains)
+                    .toList();
+            if (awaited.isEmpty() || Thread.currentThread().isInterrupted() || isAdmitted()) {
+                break;
+            }
+            probe(awaited, greeting::ask).forEach((address, answer) -> {
+                if (answer == Greeting.Answer.MEMBER) {
+                    found.add(address);
+                }
+                if (answer != Greeting.Answer.SILENCE) {
+                    silent.remove(address);
+                }
+            });
+        }
+        silent.forEach(address -> logger.warning(Terms.of(
+                        "%s:%d is in use but does not answer; joining without it. It may be a frozen instance or another program")
+                .formatted(address.getHost(), address.getPort())));
+        silent.clear();
+    }
+
+    /** Asks the members that were found, without an election. */
+    private boolean isAdmitted() {
+        found.forEach(clusterService.getClusterJoinManager()::sendMasterQuestion);
+        try {
+            clusterService.blockOnJoin(JOIN_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return clusterService.isJoined();
     }
 
     @Override

@@ -9,6 +9,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.TestSettings;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -36,7 +37,6 @@ class DatabaseDiscoveryTests {
         MemberTls tls = MemberTls.ofSecret(directory.secret(), "database");
         List<CompletableFuture<HazelcastInstance>> starts = Stream.generate(this::config)
                 .limit(5)
-                .map(config -> config.setProperty("hazelcast.merge.first.run.delay.seconds", "3600"))
                 .map(config -> CompletableFuture.supplyAsync(
                         () -> members.start(config, tls, directory), task -> new Thread(task).start()))
                 .toList();
@@ -47,17 +47,14 @@ class DatabaseDiscoveryTests {
     }
 
     @Test
-    void membersThatStartedApartMergeWhenTheirRowsAppear() {
-        Config config = config().setProperty("hazelcast.merge.first.run.delay.seconds", "1")
-                .setProperty("hazelcast.merge.next.run.delay.seconds", "1");
-        List<HazelcastInstance> apart = List.of(members.start(config), members.start(config));
-        assertThat(apart).allMatch(member -> member.getCluster().getMembers().size() == 1);
+    void memberWaitsForASlowOneThatHasAHeartbeat() throws IOException {
+        try (Relay relay = new Relay(members.port())) {
+            members.start(LoopbackMembers.advertising(config(), relay.address()), null, directory);
+            relay.ignoreNext();
 
-        apart.forEach(
-                member -> directory.publish(member.getCluster().getLocalMember().getSocketAddress()));
-
-        await().until(() -> apart.stream()
-                .allMatch(member -> member.getCluster().getMembers().size() == 2));
+            assertThat(members.start(config(), null, directory).getCluster().getMembers())
+                    .hasSize(2);
+        }
     }
 
     @Test
@@ -136,6 +133,6 @@ class DatabaseDiscoveryTests {
     }
 
     private Config config() {
-        return MemberConfig.of(members.properties(DATABASE), directory);
+        return members.listed(DATABASE, directory);
     }
 }

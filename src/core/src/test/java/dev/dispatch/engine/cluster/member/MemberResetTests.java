@@ -80,7 +80,7 @@ class MemberResetTests {
                 self(startApart()).getSocketAddress(),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), members.port() + 19));
         member.getMap("notes").set("dropped", "");
-        MemberReset reset = new MemberReset(member);
+        MemberReset reset = resetOf(member);
 
         reset.rejoin(listed).join();
         Member alone = self(member);
@@ -132,7 +132,7 @@ class MemberResetTests {
                 self(members.start(config(rows).setClusterName("stranger"))).getSocketAddress());
         HazelcastInstance member = members.start(config(rows));
         Member before = self(member);
-        MemberReset reset = new MemberReset(member);
+        MemberReset reset = resetOf(member);
 
         CompletableFuture<Void> first = reset.rejoin(stranger);
         assertThat(reset.rejoin(List.of())).isSameAs(first);
@@ -175,7 +175,7 @@ class MemberResetTests {
     }
 
     private static CompletableFuture<Void> rejoin(HazelcastInstance member, HazelcastInstance... listed) {
-        return new MemberReset(member)
+        return resetOf(member)
                 .rejoin(Stream.of(listed)
                         .map(other -> self(other).getSocketAddress())
                         .toList());
@@ -183,5 +183,11 @@ class MemberResetTests {
 
     private static Member self(HazelcastInstance member) {
         return member.getCluster().getLocalMember();
+    }
+
+    private static MemberReset resetOf(HazelcastInstance member) {
+        MemberReset reset = new MemberReset(member);
+        reset.start();
+        return reset;
     }
 }

@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 
 /** Forwards connections to a port on loopback, and records their bytes. */
@@ -21,6 +22,7 @@ final class Relay implements AutoCloseable {
     private static final int HANDSHAKE_BYTES = 150;
 
     private final List<String> cutOff = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean ignoresNext = new AtomicBoolean();
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<ByteArrayOutputStream> records = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -29,6 +31,14 @@ final class Relay implements AutoCloseable {
         var unused = threads.submit(() -> {
             while (true) {
                 Socket caller = server.accept();
+                if (ignoresNext.getAndSet(false)) {
+                    var ignored = threads.submit(() -> {
+                        try (caller) {
+                            return caller.getInputStream().readAllBytes();
+                        }
+                    });
+                    continue;
+                }
                 try {
                     Socket callee = new Socket(server.getInetAddress(), target);
                     ByteArrayOutputStream request = new ByteArrayOutputStream();
@@ -43,6 +53,11 @@ final class Relay implements AutoCloseable {
 
     String address() {
         return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    /** Leaves the next connection unanswered, as an overloaded process does. */
+    void ignoreNext() {
+        ignoresNext.set(true);
     }
 
     String traffic() {
