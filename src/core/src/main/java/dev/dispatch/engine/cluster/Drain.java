@@ -226,8 +226,8 @@ public class Drain implements DisposableBean {
         if (!hazelcast.getLifecycleService().isRunning() || self.state() == State.LEAVING) {
             return;
         }
-        if (self.state() == State.ACTIVE && !holdsData()) {
-            self.become(State.JOINING); // the member was reset
+        if (!holdsData()) {
+            self.onReset(); // the last step can have ended after a reset
         }
         if (self.state() == State.JOINING && shouldHoldData() && promote(self)) {
             self.become(State.ACTIVE);

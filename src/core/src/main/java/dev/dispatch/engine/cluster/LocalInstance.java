@@ -30,6 +30,7 @@ public class LocalInstance {
     private UnaryOperator<Instance> figures = UnaryOperator.identity();
     private Instance.State state = Instance.State.ACTIVE;
     private boolean hasArrived;
+    private boolean isRepeated;
     private boolean mayRename = true;
     private long lossAt;
 
@@ -124,6 +125,13 @@ public class LocalInstance {
         }
     }
 
+    /** An active instance whose member is reset is joining again. Other states outlast a reset. */
+    synchronized void onReset() {
+        if (state == Instance.State.ACTIVE) {
+            become(Instance.State.JOINING);
+        }
+    }
+
     public synchronized void announce() {
         hasArrived = true;
         send();
@@ -136,8 +144,17 @@ public class LocalInstance {
         }
     }
 
+    /** Sends the latest status a second time, because announcements can overtake each other. */
+    synchronized void repeatOnce() {
+        if (!isRepeated) {
+            announceAgain();
+            isRepeated = true;
+        }
+    }
+
     /** Called with the lock held, so that no status is sent after a newer one. */
     private void send() {
+        isRepeated = false;
         announcer.accept(figures.apply(new Instance.Plain(
                 id(), city, state, true, clock.instant(), Runtime.getRuntime().maxMemory())));
     }

@@ -47,6 +47,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     private final int backups;
     private final long patience;
     private final boolean choosesAddress;
+    private final boolean hasMemberList;
     private final ApplicationEventPublisher events;
     // Event listeners may wait for other instances, which Hazelcast's event threads must not do
     private final ThreadPoolTaskScheduler listeners;
@@ -73,6 +74,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         this.backups = properties.cluster().backups();
         this.patience = properties.cluster().failureDetection().dividedBy(CHECK_INTERVAL);
         this.choosesAddress = ListenAddress.bindAddress(properties).isAnyLocalAddress();
+        this.hasMemberList = MemberReset.isEnabled(hazelcast.getConfig());
         this.events = events;
         this.listeners = thread("membership-events-", failures);
         this.checks = thread("membership-checks-", failures);
@@ -97,12 +99,15 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         LocalInstance self = instances.self();
         hazelcast.getCluster().addMembershipListener(this);
         hazelcast.getPartitionService().addPartitionLostListener(event -> {
-            if (event.getLostBackupCount() >= backups) {
+            // With a member list, the store has the workers
+            if (event.getLostBackupCount() >= backups && !hasMemberList) {
                 self.noteLoss();
             }
         });
         hazelcast.getLifecycleService().addLifecycleListener(event -> {
-            if (event.getState() == LifecycleState.MERGED) {
+            if (event.getState() == LifecycleState.MERGING && hasMemberList) {
+                listeners.execute(self::onReset);
+            } else if (event.getState() == LifecycleState.MERGED) {
                 onMerged(self);
             }
         });
@@ -170,7 +175,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             log.warn("{} rejoined the cluster after a split", self.city());
             publish(new InstanceEvent.Rejoined(self.city()));
         }
-        if (MemberReset.isEnabled(hazelcast.getConfig())) {
+        if (hasMemberList) {
             drain.wake();
             listeners.execute(self::announceAgain);
         }
@@ -198,6 +203,9 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         if (!hazelcast.getLifecycleService().isRunning()) {
             end("is no longer a member of the cluster");
         } else {
+            if (hasMemberList) {
+                instances.self().repeatOnce(); // it can be joining for only a moment
+            }
             checkAddress(instances.self());
             alone.run();
         }

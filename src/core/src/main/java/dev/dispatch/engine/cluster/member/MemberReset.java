@@ -11,7 +11,6 @@ import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.spi.merge.DiscardMergePolicy;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -37,8 +36,10 @@ public class MemberReset {
     /** The key of the user context that marks a member with a member list. */
     private static final String ENABLED = "member-reset";
 
-    /** How long a member that was reset asks to be admitted. A shutdown waits as long. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    /** A member that was reset asks for about 6 s to be admitted. A shutdown waits as long. */
+    private static final int ATTEMPTS = 3;
+
+    private static final int QUESTIONS_PER_ATTEMPT = 8;
 
     private static final long RETRY_MILLIS = 250;
 
@@ -151,14 +152,11 @@ public class MemberReset {
     /** Joins the cluster of {@code target}, or else stays alone. Hazelcast's joiners would try for five minutes, and then end the member. */
     static void join(Node node, @Nullable Address target) {
         ClusterServiceImpl cluster = node.getClusterService();
-        long start = System.nanoTime();
         try {
-            while (target != null
-                    && !cluster.isJoined()
-                    && node.isRunning()
-                    && System.nanoTime() - start < PATIENCE.toNanos()) {
-                cluster.getClusterJoinManager().sendMasterQuestion(target); // the answer triggers the request to join
-                cluster.blockOnJoin(RETRY_MILLIS);
+            for (int attempt = 0; attempt < ATTEMPTS && target != null && !isAdmitted(node, target); attempt++) {
+                // A member closes the new connection when it removes the former id of this one. If it is idle, that
+                // arrives only after 5 s
+                node.getServer().getConnections().forEach(connection -> connection.close("It is silent", null));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -166,5 +164,16 @@ public class MemberReset {
         if (!cluster.isJoined()) {
             cluster.getClusterJoinManager().setThisMemberAsMaster();
         }
+    }
+
+    private static boolean isAdmitted(Node node, Address target) throws InterruptedException {
+        ClusterServiceImpl cluster = node.getClusterService();
+        for (int question = 0;
+                question < QUESTIONS_PER_ATTEMPT && node.isRunning() && !cluster.isJoined();
+                question++) {
+            cluster.getClusterJoinManager().sendMasterQuestion(target); // the answer triggers the request to join
+            cluster.blockOnJoin(RETRY_MILLIS);
+        }
+        return cluster.isJoined();
     }
 }

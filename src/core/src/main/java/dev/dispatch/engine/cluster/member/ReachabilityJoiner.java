@@ -126,6 +126,14 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
         return super.isClaimingMastership() || callers.get() > 0;
     }
 
+    /** A member that was reset holds no election, so Hazelcast need not log each address that it has left behind. */
+    @Override
+    public void blacklist(Address address, boolean permanent) {
+        if (!MemberReset.isRejoining(node)) {
+            super.blacklist(address, permanent);
+        }
+    }
+
     @Override
     public void doJoin() {
         if (MemberReset.isRejoining(node)) {
