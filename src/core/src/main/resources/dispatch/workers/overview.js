@@ -73,6 +73,7 @@ function saving(store) {
   const { safe, unsaved, lagMillis, rejected, failure, outage } = store;
   const lag = unsaved ? `${number(unsaved)} unsaved, lag ${duration(lagMillis)}` : "no lag";
   const note = [lag, rejected && `${count(rejected, "worker")} rejected`, failure].filter(Boolean).join("; ");
-  if (outage) return ["Away", "failure", note];
+  // While a save hangs, nothing counts the unsaved changes
+  if (outage) return ["Away", "failure", failure ? note : "does not answer"];
   return !safe ? ["Not safe", "failure", note] : failure ? ["Retrying", "warning", note] : ["Safe", "success", note];
 }

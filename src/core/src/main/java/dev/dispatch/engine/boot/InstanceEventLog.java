@@ -22,7 +22,7 @@ record InstanceEventLog(ApplicationEventPublisher application) {
 
     @EventListener
     void log(Lost event) {
-        log.warn("Lost {}; the other instances take over its workers", event.city());
+        log.warn("Lost {}; the instances that go on take over its workers", event.city());
     }
 
     @EventListener

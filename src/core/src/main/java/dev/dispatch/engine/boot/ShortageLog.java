@@ -8,6 +8,7 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.worker.Workers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
 /** Logs when this instance may not act because too few instances are active. The gate logs all other reasons. */
@@ -22,6 +23,13 @@ final class ShortageLog extends MembershipAdapter {
         hazelcast.getCluster().addMembershipListener(this);
     }
 
+    /** The engine sets the gate while the context starts. */
+    @EventListener(ContextRefreshedEvent.class)
+    void watchGate() {
+        instances.gate().subscribe(this::check);
+        check();
+    }
+
     @Override
     public void memberRemoved(MembershipEvent event) {
         check();
@@ -30,8 +38,12 @@ final class ShortageLog extends MembershipAdapter {
     /** Each instance announces its status when it has joined, drained or resumed. */
     @EventListener(Instance.class)
     synchronized void check() {
-        boolean isShort = instances.areTooFew();
-        if (isShort == isLogged || instances.self().state() == Instance.State.LEAVING) {
+        Instance.State state = instances.self().state();
+        if (!instances.permit().isGranted() || state == Instance.State.JOINING || state == Instance.State.LEAVING) {
+            return;
+        }
+        boolean isShort = !instances.areEnough();
+        if (isShort == isLogged) {
             return;
         }
         isLogged = isShort;

@@ -264,12 +264,8 @@ public class Instances {
         if (!permit.isGranted()) {
             return permit.reason();
         }
-        return areTooFew() ? shortage() : null;
-    }
-
-    /** Whether a {@linkplain #shortage shortage} is worth a report. While this instance joins, it does not count itself yet. */
-    public boolean areTooFew() {
-        return !areEnough() && self.state() != Instance.State.JOINING;
+        // An instance that still joins does not count yet
+        return areEnough() || self.state() == Instance.State.JOINING ? null : shortage();
     }
 
     /** The instances that take the workers of this one when it shuts down: the other active ones, or else a drained one, which resumes. */

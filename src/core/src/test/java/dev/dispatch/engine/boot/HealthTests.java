@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -117,11 +118,15 @@ class HealthTests {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "sqlite"})
     @ExtendWith(OutputCaptureExtension.class)
-    void tooFewInstancesAreAtRiskAndOnlyAnEndedMemberIsDown(CapturedOutput log) {
-        try (var application =
-                start("--dispatch.cluster.minimum-centers=2", "--logging.level.dev.dispatch.worker=warn")) {
+    void tooFewInstancesAreAtRiskAndOnlyAnEndedMemberIsDown(String store, CapturedOutput log) {
+        try (var application = start(
+                "--dispatch.store.type=" + store,
+                "--dispatch.store.file=" + folder.resolve("workers.db"),
+                "--dispatch.cluster.minimum-centers=2",
+                "--logging.level.dev.dispatch.worker=warn")) {
             String reason = "Fewer than 2 instances are active";
             await().until(() -> at(application, "/status").equals("AT_RISK"));
             assertThat(at(application, "/details/cluster/trouble")).isEqualTo(reason);

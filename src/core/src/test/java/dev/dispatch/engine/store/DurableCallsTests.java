@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.hazelcast.core.Hazelcast;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.store.CounterApplication.Counter;
 import dev.dispatch.testing.FreePorts;
@@ -165,21 +166,52 @@ class DurableCallsTests {
         use(TestDatabase.POSTGRESQL);
         Workers<Counter> counters = startTwo(borrowed);
         assertThat(durableGauge()).isOne();
-        assertThat(storeHealth("outage")).isEqualTo("none");
+        assertThat(health("store/outage")).isEqualTo("none");
 
         isAway = true;
         names("Ada", 8).forEach(name -> counters.enlist(name, BUSY));
         names("Ada", 8).forEach(name -> awaitTurns(counters, name));
 
         await().untilAsserted(() ->
-                assertThat(storeHealth("outage")).contains(NOT_DURABLE).isSubstringOf(log));
-        assertThat(storeHealth("status")).isEqualTo("AT_RISK");
+                assertThat(health("store/outage")).contains(NOT_DURABLE).isSubstringOf(log));
+        assertThat(health("store/status")).isEqualTo("AT_RISK");
         assertThat(durableGauge()).isZero();
         assertThat(storedNames()).doesNotContainAnyElementsOf(names("Ada", 8));
 
         isAway = false;
         await().until(() -> storedNames().containsAll(names("Ada", 8)) && durableGauge() == 1);
-        await().until(() -> storeHealth("status").equals("UP"));
+        await().until(() -> health("store/status").equals("UP"));
+    }
+
+    @Test
+    void instanceThatLosesAnotherInAnOutageWaitsForTheDatabaseAndSaysWhy(CapturedOutput log) {
+        use(TestDatabase.POSTGRESQL);
+        Workers<Counter> counters = startTwo(borrowed);
+
+        isAway = true;
+        killSecondMember();
+
+        await().until(() -> health("cluster/trouble").contains("database"));
+        await().untilAsserted(() -> {
+            String reason = health("cluster/trouble");
+            assertThat(log).contains(reason);
+            assertThatThrownBy(() -> counters.enlist("Ada", ASLEEP)).hasMessageContaining(reason);
+        });
+
+        isAway = false;
+        await().until(() -> health("cluster/trouble").equals("none"));
+        assertThat(counters.enlist("Ada", ASLEEP)).isTrue();
+    }
+
+    private void killSecondMember() {
+        Hazelcast.getAllHazelcastInstances().stream()
+                .filter(member -> member.getConfig().getClusterName().contains("counters-" + port))
+                .filter(member ->
+                        member.getCluster().getLocalMember().getAddress().getPort() != port)
+                .findAny()
+                .orElseThrow()
+                .getLifecycleService()
+                .terminate();
     }
 
     @Test
@@ -190,7 +222,7 @@ class DurableCallsTests {
         counters.enlist("Clock", BUSY);
 
         isAway = true;
-        await().until(() -> !storeHealth("outage").equals("none"));
+        await().until(() -> !health("store/outage").equals("none"));
 
         List<Runnable> calls = List.of(
                 () -> counters.enlist("Bob", ASLEEP),
@@ -203,7 +235,7 @@ class DurableCallsTests {
         assertThat(counters.find("Bob")).isEmpty();
 
         isAway = false;
-        await().until(() -> storeHealth("outage").equals("none"));
+        await().until(() -> health("store/outage").equals("none"));
         counters.enlist("Eve", ASLEEP);
         assertThat(storedNames()).containsExactlyInAnyOrder("Ada", "Clock", "Eve");
         assertThat(stored("Ada")).contains(ASLEEP);
@@ -255,7 +287,7 @@ class DurableCallsTests {
             assertThatThrownBy(() -> counters.enlist("Bob", ASLEEP)).isInstanceOf(WorkersUnavailableException.class);
         });
 
-        await().until(() -> storeHealth("outage").equals("none"));
+        await().until(() -> health("store/outage").equals("none"));
         assertThat(counters.enlist("Bob", ASLEEP)).as("the name is still free").isTrue();
     }
 
@@ -361,11 +393,11 @@ class DurableCallsTests {
         return bean(MeterRegistry.class).get("dispatch.store.durable").gauge().value();
     }
 
-    private String storeHealth(String detail) {
+    private String health(String detail) {
         HealthIndicator indicator = instances.getFirst().getBean("dispatchHealthIndicator", HealthIndicator.class);
         return JsonMapper.shared()
                 .valueToTree(indicator.health())
-                .requiredAt("/details/store/" + detail)
+                .requiredAt("/details/" + detail)
                 .asString();
     }
 
