@@ -108,6 +108,9 @@ public class MemberReset {
                 if (node.isRunning() && (target.isPresent() || !node.isLiteMember() || cluster.getSize() > 1)) {
                     cluster.resetJoinState(); // so that no promotion arrives from now on
                     makeLite(cluster);
+                    // Ends the wait of a demotion. It would ask the new master, which would never give this member data
+                    // again
+                    node.partitionService.onDemoteResponse();
                     cluster.merge(target.orElse(null));
                 }
             });

@@ -8,6 +8,7 @@ import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.partition.MigrationListener;
+import com.hazelcast.test.Accessors;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -122,6 +123,30 @@ class MemberResetTests {
 
         rejoin(member, listed).join();
         assertThat(member.getCluster().getMembers()).containsExactly(self(listed), self(member));
+    }
+
+    @Test
+    void memberThatIsResetDuringItsDemotionCanHoldDataAgain() {
+        FakeDirectory theirs = new FakeDirectory();
+        HazelcastInstance listed = start(config(theirs), theirs);
+        listed.getMap("notes").set("kept", "");
+        start(config(theirs), theirs);
+        FakeDirectory ours = new FakeDirectory();
+        HazelcastInstance member = start(config(ours), ours);
+        member.getMap("notes").set("dropped", "");
+        start(config(ours), ours);
+        await().until(member.getPartitionService()::isClusterSafe);
+        Accessors.getPartitionService(member).pauseMigration();
+        Thread demotion = new Thread(() -> MemberPromotion.demote(member));
+        demotion.start();
+        await().until(() -> demotion.getState() == Thread.State.TIMED_WAITING || !demotion.isAlive());
+
+        rejoin(member, listed).join();
+        await().until(() -> !demotion.isAlive());
+        MemberPromotion.promote(member);
+
+        await().until(() -> member.getPartitionService().getPartitions().stream()
+                .anyMatch(partition -> self(member).equals(partition.getOwner())));
     }
 
     /** The target answers, but never admits the member. */
