@@ -25,6 +25,7 @@ final class Cluster implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration DUMP = Duration.ofSeconds(2);
 
     /** Each instance gets a change this often. */
     private static final long CHANGE_MILLIS = 200;
@@ -204,6 +205,16 @@ final class Cluster implements AutoCloseable {
         return instances.stream()
                 .filter(instance -> instance.hasEnded() && !instance.isReady())
                 .toList();
+    }
+
+    /** Adds the threads of each running instance to its log. */
+    void dumpThreads() throws IOException {
+        for (Instance instance : instances) {
+            if (!instance.hasEnded()) {
+                instance.dumpThreads();
+            }
+        }
+        LockSupport.parkNanos(DUMP.toNanos());
     }
 
     /** Appends a line to the log of the harness, and returns its time. */

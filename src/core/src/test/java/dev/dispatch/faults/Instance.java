@@ -159,6 +159,11 @@ final class Instance {
         signal("CONT");
     }
 
+    /** Has the JVM print its threads to its log. Does not wait. */
+    void dumpThreads() throws IOException {
+        signal("QUIT");
+    }
+
     private void signal(String name) throws IOException {
         host.run("kill -%s %d"
                 .formatted(name, process.children().findAny().orElseThrow().pid()));

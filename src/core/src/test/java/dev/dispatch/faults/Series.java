@@ -66,6 +66,7 @@ record Series(Setup setup, List<Scenario> scenarios) {
             return true;
         } catch (Exception e) {
             cluster.note("Gave up: " + e);
+            cluster.dumpThreads();
             row.require(false, "run %d: %s".formatted(row.get(Count.RUNS), e.getMessage()));
             for (String failure : cluster.clients().resume().failures()) {
                 cluster.note("failed calls: " + failure);
