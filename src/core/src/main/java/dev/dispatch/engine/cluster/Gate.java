@@ -23,6 +23,6 @@ public interface Gate {
         return CompletableFuture.completedStage(true);
     }
 
-    /** Calls a listener after each change of the permit. The listener must not block. */
+    /** Calls a listener after each change of the permit. It must neither block nor take a lock, because any caller of {@link #permit} may run it. */
     default void subscribe(Runnable listener) {}
 }
