@@ -140,6 +140,10 @@ final class Instance {
                 WARNING.matcher(Files.readString(log)).results().map(line -> line.group(1)));
     }
 
+    boolean hasRejoined() throws IOException {
+        return Files.readString(log).contains(" rejoined the cluster");
+    }
+
     /** Sends SIGKILL. */
     void kill() {
         process.children().forEach(ProcessHandle::destroyForcibly);

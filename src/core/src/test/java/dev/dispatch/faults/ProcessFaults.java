@@ -61,7 +61,10 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         cluster.stop(stopped);
         long start = currentTimeMillis();
         cluster.start(stopped.size());
-        awaitColdStart(start, NO_WAIT);
+        awaitColdStart(start, RECOVERY);
+        for (Instance instance : cluster.instances()) {
+            row.require(!instance.hasRejoined(), "a split");
+        }
     }
 
     private void awaitColdStart(long start, int limit) throws IOException {
@@ -106,6 +109,7 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         Instance victim = run.victim();
         holdUntil(freezeUntilTakeover(victim) + PAST_DEATH_MILLIS);
         thaw(victim);
+        row.require(victim.hasRejoined(), "does not say that it has rejoined");
     }
 
     /** The frozen instance holds the locks of a save, and sends its commit after the takeover. */
