@@ -28,7 +28,7 @@ public class LocalInstance {
 
     private Supplier<String> url = () -> "";
     private UnaryOperator<Instance> figures = UnaryOperator.identity();
-    private Instance.State state = Instance.State.ACTIVE;
+    private volatile Instance.State state = Instance.State.ACTIVE;
     private boolean hasArrived;
     private boolean isRepeated;
     private boolean mayRename = true;
@@ -108,7 +108,8 @@ public class LocalInstance {
         return lossAt;
     }
 
-    public synchronized Instance.State state() {
+    /** Takes no lock: an announcement calls its listeners with the lock held, and they may have locks of their own. */
+    public Instance.State state() {
         return state;
     }
 
