@@ -135,5 +135,6 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         long thawed = cluster.note("Thawing");
         victim.thaw();
         row.add(WHOLE, cluster.awaitWhole() - thawed, RECOVERY);
+        run.endFrozenAttempts(victim, thawed);
     }
 }

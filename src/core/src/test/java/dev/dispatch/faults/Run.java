@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /** One fault on a whole cluster, and what must hold after it. Each fault leaves the cluster whole again. Limits are in seconds. */
@@ -87,6 +89,21 @@ final class Run {
             unfenced.addAll(turns.at(side, cutAt, stop));
         }
         onBothSides.addAll(turns.at(side, stop, healedAt));
+    }
+
+    /**
+     * A freeze can hit an attempt between its grant and its first line. The attempt then reports its begin after the thaw, with its old
+     * state. It counts as one that ran during the freeze. A second attempt of that worker does not.
+     */
+    void endFrozenAttempts(Instance victim, long thawedAt) {
+        Set<String> workers = new HashSet<>();
+        List<Attempt> late = turns.at(List.of(victim), thawedAt, thawedAt + Turns.GRACE_MILLIS).stream()
+                .filter(attempt -> workers.add(attempt.worker()) && turns.isOvertaken(attempt))
+                .toList();
+        turns.remove(late);
+        if (!late.isEmpty()) {
+            row.remark("old attempts that began at the thaw: " + late.size());
+        }
     }
 
     /** Records when turns and calls went on. Both may be silent one second longer, as the last turn can precede the fault. */

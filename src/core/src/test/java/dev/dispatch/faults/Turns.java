@@ -91,6 +91,12 @@ final class Turns {
                 .toList();
     }
 
+    /** Whether an earlier attempt began from a newer state. */
+    synchronized boolean isOvertaken(Attempt attempt) {
+        return between(attempt.worker(), 0, attempt.begin()).stream()
+                .anyMatch(earlier -> earlier.number() > attempt.number());
+    }
+
     /** How many committed turns were taken back: an attempt began from an older state than the attempt before it. */
     synchronized int takenBack(long until) {
         long count = 0;
