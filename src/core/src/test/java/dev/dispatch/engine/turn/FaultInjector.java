@@ -21,6 +21,7 @@ final class FaultInjector {
     private @Nullable Fault armed;
 
     private long endsAt;
+private boolean hasLongDelays;
 
     FaultInjector(WorkerSimulation world) {
         this.world = world;
@@ -61,7 +62,7 @@ final class FaultInjector {
         }
         SimulatedInstance victim = saver != null && saver.isAlive ? saver : world.any(world.instances);
         int millis = world.random.nextInt(world.any(List.of(3_000, 10_000, 10_000, 25_000)));
-        long hosts = world.random.nextLong() | 1L << victim.host;
+        long hosts = (world.random.nextLong() & ~(1L << world.any(world.instances).host)) | 1L << victim.host;
         IntPredicate isStruck = host -> (hosts >> host & 1) == 1;
         world.log(
                 "FAULT %s for %d ms, at %s or %s",
@@ -98,7 +99,8 @@ final class FaultInjector {
                 cut(millis, (from, to) -> from == host || to == host);
                 world.start(host);
             }
-            case LOST_BACKUPS, DELAYED_SENDS -> activeUntil.put(fault, lasting(millis));
+            case LOST_BACKUPS -> activeUntil.put(fault, lasting(millis));
+case DELAYED_SENDS -> { activeUntil.put(fault, lasting(millis)); hasLongDelays = world.scenario.hasOneFault() && world.random.nextInt(3) == 0; }
             case OUTAGE -> outage(millis, host -> true);
             case OUTAGE_FOR_SOME -> outage(millis, isStruck);
             case SLOW_DATABASE -> world.database.slowUntil = lasting(millis);
@@ -115,10 +117,10 @@ final class FaultInjector {
         return time.now() < activeUntil.getOrDefault(fault, 0L) && world.random.nextInt(6) == 0;
     }
 
-    /** The delay of a late message. */
-    long delay() {
-        return lasting(world.random.nextInt(world.any(List.of(200, 3_000, 12_000)))) - time.now();
-    }
+/** The delay of a late message. In a few schedules, calls arrive after their rosters have forgotten the retries. */
+long delay(boolean isCall) {
+int millis = isCall && hasLongDelays ? 125_000 : world.random.nextInt(world.any(List.of(200, 3_000, 12_000)));
+return lasting(millis) - time.now(); }
 
     void crash(SimulatedInstance victim) {
         victim.crash();

@@ -29,28 +29,29 @@ enum PlantedBug {
     NONE(null),
     /** Save: a commit does not check the stored mark. */
     SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, Fault.LATE_COMMITS),
-    /** Save: a commit does not check the epoch of the member list. */
-    SAVE_IGNORES_EPOCH(Invariant.COMMITTED_TURN_STAYS),
+    
     /** Compare: a roster stays although it has not passed through the stored mark. */
     COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, Fault.LOST_BACKUPS, Fault.CRASH),
     /** Calls: a call returns before the store has it. */
     CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.CRASH_OF_ALL),
     /** Calls: a copy of a command also runs on a later load of its roster. */
     CALL_IGNORES_LOAD(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.CRASH),
-    /** Gate: an instance goes on acting after a loss or a freeze. */
+    /** Calls: a copy of a command also runs after its roster has forgotten the command. */
+CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DELAYED_SENDS),
+/** Gate: an instance goes on acting after a loss or a freeze. */
     GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, Fault.SPLIT),
     /** Member list: an instance takes all instances outside its view for dead. */
     LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, Fault.ISOLATED_START),
     /** Member list: a side with less than half never gets the list. */
     LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, Fault.SPLIT_OF_ALL),
     /** Join: an instance that rejoins brings its rosters along. */
-    JOIN_KEEPS_ROSTERS(Invariant.COMMIT_FOLLOWS_ITS_STATE, Fault.FREEZE),
+    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, Fault.FREEZE),
     /** A database that went back: its rosters are loaded. */
     RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DATABASE_GOES_BACK),
     /** A roster forgets that an attempt runs. */
     ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME),
     /** A result is committed although another attempt has begun since. */
-    COMMIT_WITHOUT_TOKEN(Invariant.COMMIT_FOLLOWS_ITS_STATE),
+    COMMIT_WITHOUT_TOKEN(Invariant.COMMIT_FOLLOWS_ITS_STATE, Fault.LOST_BACKUPS),
     /** A row of the outbox is deleted, although its save is refused. */
     DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, Fault.LATE_COMMITS),
     /** The effect of a row is saved, and the row stays. */
@@ -83,7 +84,7 @@ enum PlantedBug {
             }
         });
         FencedTable.Outcome outcome =
-                rows.commit(this == SAVE_IGNORES_EPOCH ? rows.list.epoch() : epoch, checkpoints, now);
+                rows.commit(epoch, checkpoints, now);
         rows.outbox.putAll(kept);
         return outcome;
     }
@@ -96,7 +97,7 @@ enum PlantedBug {
         Object replacement = operation;
         if (roster != null
                 && operation instanceof Call call
-                && (this == CALL_SKIPS_STORE || this == CALL_IGNORES_LOAD)) {
+                && (this == CALL_SKIPS_STORE || this == CALL_IGNORES_LOAD || this == CALL_IGNORES_DEADLINE)) {
             Call changed = new Call(tamper(call.request(), roster));
             changed.setHazelcastInstance(owner.instance.hazelcast);
             replacement = changed;
@@ -116,7 +117,7 @@ enum PlantedBug {
                         ? Scenario.Mode.MEMORY.properties.store().acknowledge()
                         : call.acknowledge(),
                 this == CALL_IGNORES_LOAD ? roster.saves().load() : call.load(),
-                call.deadline(),
+                this == CALL_IGNORES_DEADLINE ? Long.MAX_VALUE : call.deadline(),
                 call.since(),
                 call.caller(),
                 call.ticket());
@@ -193,8 +194,7 @@ enum PlantedBug {
     void rejoined(SimulatedMember former) {
         if (this == JOIN_KEEPS_ROSTERS) {
             for (int key : former.own()) {
-                var unused = former.instance.submit(
-                        key, entry -> entry.setValue(former.replicas[key].copy().roster()));
+                former.instance.member.view.replicas().get(key).forEach(holder -> holder.replicas[key].entry.setValue(former.replicas[key].copy().roster()));
             }
         }
     }

@@ -155,7 +155,9 @@ final class SimulatedCluster {
 
     private List<SimulatedMember> heirs(SimulatedMember master) {
         List<SimulatedMember> heirs = world.shuffled(master.view.dataMembers());
-        heirs.removeIf(member -> member.isDraining);
+        heirs.removeIf(member -> member.isLeaving);
+if (!heirs.stream().allMatch(member -> member.isDraining)) { // else a drained one resumes
+heirs.removeIf(member -> member.isDraining); }
         return heirs;
     }
 

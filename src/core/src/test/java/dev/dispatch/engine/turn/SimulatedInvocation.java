@@ -55,9 +55,9 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             fail(new NoDataMemberInClusterException("Only lite members"));
         } else if (owner == null) {
             retry();
-        } else if (owner != caller && world.faults.strikes(Fault.DELAYED_SENDS)) {
+        } else if ( world.faults.strikes(Fault.DELAYED_SENDS)) {
             world.log("%s delays %s", caller, this);
-            caller.instance.after(world.faults.delay(), () -> caller.send(owner, () -> arrive(owner)));
+            caller.instance.after(world.faults.delay(processor instanceof Call), () -> caller.send(owner, () -> arrive(owner)));
         } else {
             caller.send(owner, () -> arrive(owner));
         }
@@ -136,7 +136,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         if (!world.faults.strikes(Fault.LOST_BACKUPS)) {
             send.run();
         } else if (world.random.nextBoolean()) {
-            owner.instance.after(world.faults.delay(), send);
+            owner.instance.after(world.faults.delay(false), send);
         }
         caller.instance.after(BACKUP_TIMEOUT_MILLIS, this::failAsIndeterminate);
     }
