@@ -22,7 +22,7 @@ final class SimulatedDatabase {
     /** Until then, some writes fail, but commit all the same: before the failure, or seconds after it. */
     long unreliableUntil;
 
-    /** When the last late commit arrives. */
+    /** When the last statement ends that is late or hangs. */
     long lateUntil;
 
     boolean wentBack;
@@ -97,7 +97,9 @@ final class SimulatedDatabase {
 
     /** A connection is refused at once, or hangs. */
     private StoreException failure(SimulatedInstance instance) {
-        instance.sleep(world.random.nextInt(4) == 0 ? TIMEOUT_MILLIS : 5);
+        int millis = world.random.nextInt(4) == 0 ? TIMEOUT_MILLIS : 5;
+lateUntil = Math.max(lateUntil, time.now() + millis);
+instance.sleep(millis);
         return new StoreException("The simulated store is away", false);
     }
 
