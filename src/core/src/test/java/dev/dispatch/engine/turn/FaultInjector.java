@@ -21,7 +21,7 @@ final class FaultInjector {
     private @Nullable Fault armed;
 
     private long endsAt;
-private boolean hasLongDelays;
+    private boolean hasLongDelays;
 
     FaultInjector(WorkerSimulation world) {
         this.world = world;
@@ -100,7 +100,10 @@ private boolean hasLongDelays;
                 world.start(host);
             }
             case LOST_BACKUPS -> activeUntil.put(fault, lasting(millis));
-case DELAYED_SENDS -> { activeUntil.put(fault, lasting(millis)); hasLongDelays = world.scenario.hasOneFault() && world.random.nextInt(3) == 0; }
+            case DELAYED_SENDS -> {
+                activeUntil.put(fault, lasting(millis));
+                hasLongDelays = world.scenario.hasOneFault() && world.random.nextInt(3) == 0;
+            }
             case OUTAGE -> outage(millis, host -> true);
             case OUTAGE_FOR_SOME -> outage(millis, isStruck);
             case SLOW_DATABASE -> world.database.slowUntil = lasting(millis);
@@ -117,10 +120,11 @@ case DELAYED_SENDS -> { activeUntil.put(fault, lasting(millis)); hasLongDelays =
         return time.now() < activeUntil.getOrDefault(fault, 0L) && world.random.nextInt(6) == 0;
     }
 
-/** The delay of a late message. In a few schedules, calls arrive after their rosters have forgotten the retries. */
-long delay(boolean isCall) {
-int millis = isCall && hasLongDelays ? 125_000 : world.random.nextInt(world.any(List.of(200, 3_000, 12_000)));
-return lasting(millis) - time.now(); }
+    /** The delay of a late message. In a few schedules, calls arrive after their rosters have forgotten the retries. */
+    long delay(boolean isCall) {
+        int millis = isCall && hasLongDelays ? 125_000 : world.random.nextInt(world.any(List.of(200, 3_000, 12_000)));
+        return lasting(millis) - time.now();
+    }
 
     void crash(SimulatedInstance victim) {
         victim.crash();

@@ -29,7 +29,7 @@ enum PlantedBug {
     NONE(null),
     /** Save: a commit does not check the stored mark. */
     SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, Fault.LATE_COMMITS),
-    
+
     /** Compare: a roster stays although it has not passed through the stored mark. */
     COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, Fault.LOST_BACKUPS, Fault.CRASH),
     /** Calls: a call returns before the store has it. */
@@ -37,8 +37,8 @@ enum PlantedBug {
     /** Calls: a copy of a command also runs on a later load of its roster. */
     CALL_IGNORES_LOAD(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.CRASH),
     /** Calls: a copy of a command also runs after its roster has forgotten the command. */
-CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DELAYED_SENDS),
-/** Gate: an instance goes on acting after a loss or a freeze. */
+    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DELAYED_SENDS),
+    /** Gate: an instance goes on acting after a loss or a freeze. */
     GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, Fault.SPLIT),
     /** Member list: an instance takes all instances outside its view for dead. */
     LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, Fault.ISOLATED_START),
@@ -83,8 +83,7 @@ CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DELAYED_SENDS),
                 checkpoint.receipts().forEach(receipt -> rows.outbox.remove(receipt.id()));
             }
         });
-        FencedTable.Outcome outcome =
-                rows.commit(epoch, checkpoints, now);
+        FencedTable.Outcome outcome = rows.commit(epoch, checkpoints, now);
         rows.outbox.putAll(kept);
         return outcome;
     }
@@ -194,7 +193,13 @@ CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DELAYED_SENDS),
     void rejoined(SimulatedMember former) {
         if (this == JOIN_KEEPS_ROSTERS) {
             for (int key : former.own()) {
-                former.instance.member.view.replicas().get(key).forEach(holder -> holder.replicas[key].entry.setValue(former.replicas[key].copy().roster()));
+                former.instance
+                        .member
+                        .view
+                        .replicas()
+                        .get(key)
+                        .forEach(holder -> holder.replicas[key].entry.setValue(
+                                former.replicas[key].copy().roster()));
             }
         }
     }

@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
 @SuppressWarnings("SystemOut") // a command line tool
 final class SimulateWorkers {
 
-    private static final int MAX_SEARCH = 200;
+    private static final int MAX_SEARCH = 2_000;
 
     private SimulateWorkers() {}
 

@@ -69,8 +69,8 @@ final class SimulatedCluster {
     /** The master and the participants have the view at once; the others get it by a message. */
     private void publish(SimulatedMember master, SimulatedView view, List<SimulatedMember> participants) {
         world.log("%s publishes %s", master, view);
-        wasSplit |= master.view.members().stream()
-                .anyMatch(old -> !view.has(old) && old.instance.isAlive && (old.isAlive || !old.isLeaving));
+        wasSplit |= world.instances.stream()
+                .anyMatch(other -> !view.has(other.member) && other.member.isAlive && other.member.view.version() > 0);
         for (SimulatedMember member : view.members()) {
             if (member == master || participants.contains(member)) {
                 member.install(view);
@@ -156,8 +156,9 @@ final class SimulatedCluster {
     private List<SimulatedMember> heirs(SimulatedMember master) {
         List<SimulatedMember> heirs = world.shuffled(master.view.dataMembers());
         heirs.removeIf(member -> member.isLeaving);
-if (!heirs.stream().allMatch(member -> member.isDraining)) { // else a drained one resumes
-heirs.removeIf(member -> member.isDraining); }
+        if (!heirs.stream().allMatch(member -> member.isDraining)) { // else a drained one resumes
+            heirs.removeIf(member -> member.isDraining);
+        }
         return heirs;
     }
 

@@ -98,8 +98,8 @@ final class SimulatedDatabase {
     /** A connection is refused at once, or hangs. */
     private StoreException failure(SimulatedInstance instance) {
         int millis = world.random.nextInt(4) == 0 ? TIMEOUT_MILLIS : 5;
-lateUntil = Math.max(lateUntil, time.now() + millis);
-instance.sleep(millis);
+        lateUntil = Math.max(lateUntil, time.now() + millis);
+        instance.sleep(millis);
         return new StoreException("The simulated store is away", false);
     }
 

@@ -152,6 +152,7 @@ final class SimulatedInstance {
             }
             world.log("%s resets its member", this);
             former.isAlive = false;
+            world.cluster.wasSplit = true;
             member = new SimulatedMember(world, this);
             member.isAlive = false;
             noticeView();

@@ -55,9 +55,10 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             fail(new NoDataMemberInClusterException("Only lite members"));
         } else if (owner == null) {
             retry();
-        } else if ( world.faults.strikes(Fault.DELAYED_SENDS)) {
+        } else if (world.faults.strikes(Fault.DELAYED_SENDS)) {
             world.log("%s delays %s", caller, this);
-            caller.instance.after(world.faults.delay(processor instanceof Call), () -> caller.send(owner, () -> arrive(owner)));
+            caller.instance.after(
+                    world.faults.delay(processor instanceof Call), () -> caller.send(owner, () -> arrive(owner)));
         } else {
             caller.send(owner, () -> arrive(owner));
         }
