@@ -63,6 +63,12 @@ final class WorkerSchema {
                 .count();
     }
 
+    /** Refuses tables that this user may not read. A team that runs a script can forget the rights to its new tables. */
+    void requireAccess() {
+        String select = "SELECT 1 FROM " + String.join(", ", TABLES) + " WHERE 1 = 0";
+        var unused = database.query(jdbc -> jdbc.queryForList(select));
+    }
+
     /** Runs the scripts after a version, if there are any. */
     void upgradeFrom(int version) {
         if (version == scripts().size()) {

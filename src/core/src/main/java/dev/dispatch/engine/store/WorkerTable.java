@@ -115,6 +115,9 @@ class WorkerTable extends Database implements FencedTable {
             requireExact();
         }
         schema.upgradeFrom(version);
+        if (!wasOpened) {
+            schema.requireAccess();
+        }
         wasOpened = true;
     }
 

@@ -153,6 +153,20 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "H2"}) // MySQL hides such a table, so it counts as missing
+    void tableWithoutRightsRefusesTheStart(TestDatabase database) throws IOException {
+        String url = database.create(folder);
+        runScripts(database, url, "*.sql");
+        String[] others = WorkerSchema.TABLES.stream()
+                .filter(table -> !table.equals("dispatch_marks"))
+                .toArray(String[]::new);
+
+        assertThat(failure(true, table(limited(database, url, "ALL", others))::open))
+                .containsIgnoringCase("dispatch_marks")
+                .contains("the user must be allowed");
+    }
+
+    @ParameterizedTest
     @EnumSource
     void outboxShowsCommittedRowsUntilTheirWorkersAreSaved(TestDatabase database) {
         HikariDataSource pool = pool(database.create(folder));

@@ -44,7 +44,7 @@ class CommitLockTests {
     private WorkerTable table;
 
     private void open(TestDatabase database) {
-        url = database.create(Path.of("")) + (database == TestDatabase.MYSQL ? "&sslMode=DISABLED" : "");
+        url = database.create(Path.of(""));
         table = stores.opened(stores.pool(url));
         sql(url).update("INSERT INTO dispatch_cluster (name, epoch, voters) VALUES ('shop', 1, ' ')");
         table.commit(1, Map.of(SITES, checkpoint(0)), 0);

@@ -146,8 +146,8 @@ class StoreRecipeTests {
         boolean isPostgresql = database == TestDatabase.POSTGRESQL;
         String user = "clerk" + System.nanoTime();
         sql(url).execute("CREATE USER %s %s 'clerk'".formatted(user, isPostgresql ? "PASSWORD" : "IDENTIFIED BY"));
-        for (String table : List.of("workers", "outbox", "instances", "cluster")) {
-            sql(url).execute("GRANT SELECT, INSERT, UPDATE, DELETE ON dispatch_%s TO %s".formatted(table, user));
+        for (String table : WorkerSchema.TABLES) {
+            sql(url).execute("GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %s".formatted(table, user));
         }
         DataSource limited = new DriverManagerDataSource(url, user, "clerk");
         Workers<Item> items = start(limited, "--dispatch.store.initialize-schema=false");
