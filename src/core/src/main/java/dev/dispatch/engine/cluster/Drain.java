@@ -53,7 +53,7 @@ public class Drain implements DisposableBean {
     private final ApplicationEventPublisher events;
     private final int backups;
     private final ThreadPoolTaskScheduler thread;
-    // Apart from the steps: after a reset, a step can wait for a map until the cluster has a data member again
+    // Apart from the steps, which can wait long for a member that a split has cut off
     private final ThreadPoolTaskScheduler promotions;
     private @Nullable Future<?> steps;
     private volatile BooleanSupplier isIdle = () -> true;

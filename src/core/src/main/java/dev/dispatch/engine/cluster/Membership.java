@@ -179,7 +179,10 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             drain.wake();
             listeners.execute(self::announceAgain);
         }
-        listeners.execute(() -> rejoin(self));
+        // With a member list, the promotion renews the claim
+        if (!hasMemberList || self.state() == Instance.State.DRAINING || self.state() == Instance.State.DRAINED) {
+            listeners.execute(() -> rejoin(self));
+        }
     }
 
     /** The two halves may have started apart, with different settings or the same city. */

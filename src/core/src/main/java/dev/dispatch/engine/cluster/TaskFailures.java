@@ -3,6 +3,7 @@ package dev.dispatch.engine.cluster;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.OperationTimeoutException;
+import com.hazelcast.partition.NoDataMemberInClusterException;
 import com.hazelcast.spi.exception.RetryableException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -44,6 +45,7 @@ public record TaskFailures(Meters meters) {
         return cause instanceof HazelcastInstanceNotActiveException
                 || cause instanceof IndeterminateOperationStateException
                 || cause instanceof OperationTimeoutException
+                || cause instanceof NoDataMemberInClusterException
                 || cause instanceof TimeoutException
                 || cause instanceof RetryableException;
     }

@@ -6,8 +6,10 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.spi.merge.DiscardMergePolicy;
 import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
@@ -36,12 +38,8 @@ public class MemberReset {
     /** The key of the user context that marks a member with a member list. */
     private static final String ENABLED = "member-reset";
 
-    /** A member that was reset asks for about 6 s to be admitted. A shutdown waits as long. */
-    private static final int ATTEMPTS = 3;
-
-    private static final int QUESTIONS_PER_ATTEMPT = 8;
-
-    private static final long RETRY_MILLIS = 250;
+    /** How often a member that was reset asks to be admitted, once a second. A shutdown waits as long. */
+    private static final int ATTEMPTS = 8;
 
     private static final Logger log = LoggerFactory.getLogger(MemberReset.class);
 
@@ -65,6 +63,8 @@ public class MemberReset {
         config.setProperty("hazelcast.merge.first.run.delay.seconds", "" + Integer.MAX_VALUE);
         // After a join, Hazelcast waits for connections to all members, by default for 120 s. Heartbeats make them, too
         config.setProperty("hazelcast.connect.all.wait.seconds", "1");
+        // A member that has missed a new view holds up the member list. By default, the master repeats it after 60 s
+        config.setProperty("hazelcast.member.list.publish.interval.seconds", "5");
         config.getMapConfigs().putIfAbsent("default", new MapConfig("default"));
         config.getMapConfigs()
                 .values()
@@ -155,28 +155,20 @@ public class MemberReset {
     /** Joins the cluster of {@code target}, or else stays alone. Hazelcast's joiners would try for five minutes, and then end the member. */
     static void join(Node node, @Nullable Address target) {
         ClusterServiceImpl cluster = node.getClusterService();
-        try {
-            for (int attempt = 0; attempt < ATTEMPTS && target != null && !isAdmitted(node, target); attempt++) {
-                // A member closes the new connection when it removes the former id of this one. If it is idle, that
-                // arrives only after 5 s
-                node.getServer().getConnections().forEach(connection -> connection.close("It is silent", null));
+        for (int attempt = 0; attempt < ATTEMPTS && target != null && !cluster.isJoined(); attempt++) {
+            ServerConnection used = node.getServer()
+                    .getConnectionManager(EndpointQualifier.MEMBER)
+                    .get(target);
+            if (!ReachabilityJoiner.askToJoin(node, List.of(target))
+                    && used != null
+                    && cluster.getMasterAddress() == null) {
+                // A member closes the new connection when it removes the former id of this one.
+                // If that member is idle, this one would learn it only after 5 s
+                used.close("It is silent", null);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
         if (!cluster.isJoined()) {
             cluster.getClusterJoinManager().setThisMemberAsMaster();
         }
-    }
-
-    private static boolean isAdmitted(Node node, Address target) throws InterruptedException {
-        ClusterServiceImpl cluster = node.getClusterService();
-        for (int question = 0;
-                question < QUESTIONS_PER_ATTEMPT && node.isRunning() && !cluster.isJoined();
-                question++) {
-            cluster.getClusterJoinManager().sendMasterQuestion(target); // the answer triggers the request to join
-            cluster.blockOnJoin(RETRY_MILLIS);
-        }
-        return cluster.isJoined();
     }
 }

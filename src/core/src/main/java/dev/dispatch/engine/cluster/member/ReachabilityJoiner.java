@@ -55,7 +55,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     /** How long a start goes on asking silent instances that have a heartbeat in the database. */
     private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-    private static final long JOIN_MILLIS = 1_000;
+    private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Greeting greeting;
     private final Supplier<List<InetSocketAddress>> living;
@@ -156,7 +156,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
                     .map(Address::new)
                     .filter(silent::contains)
                     .toList();
-            if (awaited.isEmpty() || Thread.currentThread().isInterrupted() || isAdmitted()) {
+            if (awaited.isEmpty() || Thread.currentThread().isInterrupted() || askToJoin(node, found)) {
                 break;
             }
             probe(awaited, greeting::ask).forEach((address, answer) -> {
@@ -174,15 +174,16 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
         silent.clear();
     }
 
-    /** Asks the members that were found, without an election. */
-    private boolean isAdmitted() {
-        found.forEach(clusterService.getClusterJoinManager()::sendMasterQuestion);
-        try {
-            clusterService.blockOnJoin(JOIN_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    /** Asks members to admit this one, without an election. Returns whether it has joined within a second. */
+    static boolean askToJoin(Node node, Collection<Address> members) {
+        ClusterServiceImpl cluster = node.getClusterService();
+        members.forEach(cluster.getClusterJoinManager()::sendMasterQuestion); // the answer triggers the request
+        long start = System.nanoTime();
+        // Not blockOnJoin, which returns as soon as the master is known
+        while (!cluster.isJoined() && node.isRunning() && System.nanoTime() - start < JOIN_NANOS) {
+            LockSupport.parkNanos(POLL_NANOS);
         }
-        return clusterService.isJoined();
+        return cluster.isJoined();
     }
 
     @Override
