@@ -96,8 +96,10 @@ final class MemberContext extends DefaultNodeContext {
         JoinConfig join = node.getConfig().getAdvancedNetworkConfig().getJoin();
         Greeting greeting = new Greeting(node, tls);
         node.hazelcastInstance.getUserContext().put(GREETING, greeting);
+        MasterRepair repair = new MasterRepair(node);
+        node.loggingService.addLogListener(Level.WARNING, repair);
         if (join.getTcpIpConfig().isEnabled()) {
-            return new ReachabilityJoiner(node, greeting, directory == null ? List::of : directory::addresses);
+            return new ReachabilityJoiner(node, greeting, repair, directory == null ? List::of : directory::addresses);
         }
         return join.getMulticastConfig().isEnabled() ? multicastJoiner(node, greeting) : null;
     }

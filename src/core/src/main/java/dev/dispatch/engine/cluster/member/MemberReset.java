@@ -11,12 +11,10 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.spi.merge.DiscardMergePolicy;
-import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -142,9 +140,7 @@ public class MemberReset {
                 .localMember(true)
                 .liteMember(true)
                 .build();
-        Field field = Objects.requireNonNull(ReflectionUtils.findField(ClusterServiceImpl.class, "localMember"));
-        ReflectionUtils.makeAccessible(field);
-        ReflectionUtils.setField(field, cluster, lite);
+        ReflectionUtils.setField(MasterRepair.field("localMember"), cluster, lite);
     }
 
     /** Whether a joiner is called by a reset, and so must call {@link #join} instead of searching. */

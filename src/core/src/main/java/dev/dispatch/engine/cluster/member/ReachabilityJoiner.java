@@ -58,6 +58,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Greeting greeting;
+    private final MasterRepair repair;
     private final Supplier<List<InetSocketAddress>> living;
     private Set<Address> lastUnreachable = Set.of();
 
@@ -73,9 +74,10 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     private volatile boolean starts = true;
 
     /** {@code living} supplies the addresses of the instances that have a heartbeat in the database. */
-    ReachabilityJoiner(Node node, Greeting greeting, Supplier<List<InetSocketAddress>> living) {
+    ReachabilityJoiner(Node node, Greeting greeting, MasterRepair repair, Supplier<List<InetSocketAddress>> living) {
         super(node);
         this.living = living;
+        this.repair = repair;
         this.greeting = greeting;
     }
 
@@ -140,7 +142,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
             MemberReset.join(node, getTargetAddress());
         } else {
             awaitSilentInstances();
-            super.doJoin();
+            repair.guard(super::doJoin);
         }
         starts = false;
     }

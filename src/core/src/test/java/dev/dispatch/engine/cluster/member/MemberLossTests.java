@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Level;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +131,25 @@ class MemberLossTests {
                         third.getCluster().getLocalMember().getUuid());
 
         await().until(() -> clusterOf(third).isMaster());
+    }
+
+    /** Hazelcast makes this call when an attempt to join ends at the moment of its success. */
+    @Test
+    void memberKeepsItsMasterWhenAnAttemptToJoinEndsLate() {
+        Address master = members.start().getCluster().getLocalMember().getAddress();
+        HazelcastInstance member = members.start();
+        ClusterServiceImpl cluster = clusterOf(member);
+
+        cluster.setMasterAddressToJoin(null);
+        await().until(() -> master.equals(cluster.getMasterAddress()));
+
+        MasterRepair repair = new MasterRepair(Accessors.getNode(member));
+        member.getLoggingService().addLogListener(Level.WARNING, repair);
+        repair.guard(() -> cluster.setMasterAddressToJoin(null));
+        assertThat(cluster.getMasterAddress()).isEqualTo(master);
+
+        members.start();
+        await().until(() -> cluster.getSize() == 3);
     }
 
     /** As one side of a split does while it merges. */
