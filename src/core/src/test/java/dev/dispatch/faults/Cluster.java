@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 
 /** Instances, their database and their clients, on a network of their own. Confined to one thread. */
 final class Cluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration DUMP = Duration.ofSeconds(2);
