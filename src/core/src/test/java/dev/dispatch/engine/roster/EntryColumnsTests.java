@@ -24,13 +24,13 @@ class EntryColumnsTests {
         SplittableRandom random = new SplittableRandom(1);
         List<WorkerEntry> expected = new ArrayList<>();
         for (int slot = 0; slot < WORKERS; slot++) {
-            expected.add(add(entry(0, 0, null)));
+            expected.add(add(entry(0, null)));
         }
 
         for (int step = 0; step < 5_000; step++) {
             int slot = random.nextInt(WORKERS);
             History history = line(random).after(random.nextBoolean() ? null : line(random), History.Room.ALL);
-            WorkerEntry entry = entry(random.nextInt(3), random.nextInt(2), random.nextInt(10) == 0 ? null : history);
+            WorkerEntry entry = entry(random.nextInt(2), random.nextInt(10) == 0 ? null : history);
             workers.set(slot, entry);
             expected.set(slot, entry);
 
@@ -45,7 +45,7 @@ class EntryColumnsTests {
     @Test
     void workersThatOnlySucceedShareOneHistory() {
         for (int slot = 0; slot < WORKERS; slot++) {
-            add(entry(1, slot, new History(NOW + slot, slot, Outcome.COMPLETED, slot + 1, "web-1", null, null, null)));
+            add(entry(slot, new History(NOW + slot, slot, Outcome.COMPLETED, slot + 1, "web-1", null, null, null)));
         }
 
         Object[] pasts = (Object[]) Objects.requireNonNull(ReflectionTestUtils.getField(workers, "pasts"));
@@ -72,7 +72,7 @@ class EntryColumnsTests {
                 null);
     }
 
-    private static WorkerEntry entry(long term, int tookMillis, @Nullable History history) {
+    private static WorkerEntry entry(int tookMillis, @Nullable History history) {
         return new WorkerEntry(
                 new byte[0],
                 NOW,
@@ -87,7 +87,6 @@ class EntryColumnsTests {
                 1,
                 NOW,
                 -1,
-                term,
                 history);
     }
 }

@@ -361,12 +361,14 @@ class TurnLoopTests {
 
     @Test
     void loadedRosterIsAskedForTurns() {
-        assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 8, false, false, false));
+        assertThat(requestAfter(LOADED))
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 8, false, false, false));
     }
 
     @Test
     void rosterThatIsNotLoadedIsAskedForNoTurns() {
-        assertThat(requestAfter(Map.of())).isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false));
+        assertThat(requestAfter(Map.of()))
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false));
     }
 
     @Test
