@@ -66,6 +66,13 @@ class EmbeddedInstance {
                 .setProperty("hazelcast.operation.response.thread.count", "0"); // the threads for input do that work
     }
 
+    /** A roster refuses operations while it moves. By default, Hazelcast retries them after up to 500 ms; the total of two minutes stays. */
+    @Bean
+    MemberConfigCustomizer promptRetries() {
+        return config -> config.setProperty("hazelcast.invocation.retry.pause.millis", "100")
+                .setProperty("hazelcast.invocation.max.retry.count", "1250");
+    }
+
     /** Warns of each other instance that lacks a kind of this one. */
     @Bean
     SmartInitializingSingleton kindCheck(HazelcastInstance hazelcast) {

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a roster of heroes that are not saved in the store yet, in order. It is replicated with the roster, so a new owner saves what
+ * The changes of a center's roster that are not saved in the store yet, in order. It is replicated with the roster, so a new owner saves what
  * the last one did not; saving a change twice is harmless.
  *
  * <p>A living worker is listed by name only, as its present state is saved. If the store is away for long, the list is cleared, and all

@@ -31,7 +31,7 @@ public abstract class Roster {
     private final Map<Tombstone.Cause, Tombstones> tombstones = new EnumMap<>(Tombstone.Cause.class);
     final ProcessedCommands processed = new ProcessedCommands();
 
-    /** Only heroes with a store have it. An application has a {@link SaveLog}. */
+    /** Only centers with a store have it. An application has a {@link SaveLog}. */
     private @Nullable ChangeLog changes;
 
     /**

@@ -44,7 +44,7 @@ public final class WorkerRoster extends Roster {
 
     private static final long HOLD_MILLIS = 1_000;
 
-    /** The save of a call announces its turn. Without a save, the home looks at that turn after this time. */
+    /** A save or a comparison announces the turns that wait for it. Without one, the home looks at these turns after this time. */
     private static final long SAVE_MILLIS = 500;
 
     /** The longest wait of a turn for rows of the outbox, such as while the database is away. */
@@ -699,7 +699,14 @@ public final class WorkerRoster extends Roster {
         stopping.retainAll(request.processes());
         Answer answer = isComparedIn(exchange.epoch())
                 ? handOut(exchange, request, revoked, now)
-                : new Answer(List.of(), revoked, now + RECHECK_MILLIS, NEVER, false, false, true);
+                : new Answer(
+                        List.of(),
+                        revoked,
+                        Math.max(workers.deadlines.earliest(), now + SAVE_MILLIS),
+                        NEVER,
+                        false,
+                        false,
+                        true);
         home.watcher = watcher;
         home.announced = answer.nextTurnAt();
 
@@ -750,7 +757,7 @@ public final class WorkerRoster extends Roster {
             if (!isBlocked) {
                 break;
             }
-            next = now + RECHECK_MILLIS;
+            next = Math.min(next, now + (awaitsCall ? SAVE_MILLIS : RECHECK_MILLIS));
             unsaved += awaitsSave ? 1 : 0;
             deadlines.skip(slot);
         }

@@ -11,6 +11,8 @@ import dev.dispatch.engine.roster.SaveLog.Comparison;
 import dev.dispatch.engine.roster.SaveLog.Summary;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.engine.store.RosterRequests.Answers;
+import dev.dispatch.engine.store.RosterRequests.Request;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -41,14 +43,15 @@ public final class CommitLoop extends StoreLoop implements Committer {
 
     private static final long REVIEW_MILLIS = 800;
     private static final long RETRY_MILLIS = 20;
+    private static final long LATE_ANSWER_MILLIS = 50;
     private static final long STANDBY_MILLIS = 250;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
     /** A store that has gone back refuses the next save. A roster at rest notices it after this time. */
     private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Later steps of a stop do not extend it: each may commit the calls of others, and fail at its own rest. */
-    private static final int MAX_EXTENDING_STEPS = 50;
+    /** Longer than the drain before a stop. */
+    private static final long RECENT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final Logger log = LoggerFactory.getLogger(CommitLoop.class);
 
@@ -70,13 +73,21 @@ public final class CommitLoop extends StoreLoop implements Committer {
     /** The rosters that this instance owned at this {@code nanoTime} are loaded. */
     private volatile long loadedAsOf;
 
+    /** The {@code nanoTime} of the last review in which this instance owned each roster. */
+    private final Map<RosterId, Long> ownedAt = new TreeMap<>();
+
+    /** The latest summary of each roster of this instance. */
+    private final Map<RosterId, Summary> reported = new TreeMap<>();
+
     private long reviewAt;
     private long compareAt;
     private long loads;
-    private int lastSteps;
 
-    /** The number of the mark that each roster had at the stop; null before. Other instances may add changes without end. */
-    private @Nullable Map<RosterId, Long> rest;
+    /** The number of the mark that each roster had at the stop. Other instances may add changes without end. */
+    private final Map<RosterId, Long> endsAtStop = new TreeMap<>();
+
+    /** The rosters that the stop still waits for; null before the stop. */
+    private @Nullable Set<RosterId> rest;
 
     public CommitLoop(
             FencedTable table,
@@ -203,8 +214,8 @@ public final class CommitLoop extends StoreLoop implements Committer {
         if (relay != null && (isRelayRequested.getAndSet(false) || (reviews && relay.isDue()))) {
             relay(relay, permit);
         }
-        if (requests().lacksAnswer()) {
-            reviewWithin(RETRY_MILLIS);
+        if (requests().isIncomplete()) {
+            reviewWithin(LATE_ANSWER_MILLIS);
         }
         outages.succeeded();
         status.succeeded();
@@ -222,7 +233,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
         reviewWithin(0);
         if (isCheckDue()) {
             Set<RosterId> own = rosters.own();
-            status.report(requests().summarize(own), nanoTime.getAsLong());
+            report(own, requests().summarize(own));
             if (mayStop && status.unsaved() == 0) {
                 return DONE;
             }
@@ -235,38 +246,40 @@ public final class CommitLoop extends StoreLoop implements Committer {
         long start = nanoTime.getAsLong();
         reviewAt = start + TimeUnit.MILLISECONDS.toNanos(REVIEW_MILLIS);
         Set<RosterId> own = rosters.own();
-        Map<RosterId, Summary> summaries = requests().summarize(own);
-        if (requests().lacksAnswer()) {
-            return;
-        }
-        status.report(summaries, start);
+        own.forEach(id -> ownedAt.put(id, start));
+        Answers<RosterId, Summary> answers = requests().summarize(own);
+        Map<RosterId, Summary> summaries = answers.given();
+        report(own, answers);
         if (isCheckDue()) {
-            checkRows(summaries);
+            checkRows(own);
         }
         compare(summaries, permit);
-        Set<RosterId> missing = new TreeSet<>(own);
-        missing.removeAll(summaries.keySet());
-        load(missing, permit);
-        if (select(summaries, Summary::isLoaded).containsAll(own)) {
+        load(answers.absent(), permit);
+        if (select(reported, Summary::isLoaded).containsAll(own)) {
             loadedAsOf = start;
         } else {
             reviewWithin(RETRY_MILLIS);
         }
         saveInBatches(summaries, permit);
-        retryRejected(commits().dueForRetry(summaries), permit);
+        retryRejected(commits().dueForRetry(reported), permit);
+    }
+
+    private void report(Set<RosterId> own, Answers<RosterId, Summary> answers) {
+        reported.putAll(answers.given());
+        reported.keySet().removeIf(id -> !own.contains(id) || answers.absent().contains(id));
+        status.report(reported, nanoTime.getAsLong());
     }
 
     /** Has all rosters of this instance saved whole if the store has lost rows. */
-    private void checkRows(Map<RosterId, Summary> own) {
-        Set<RosterId> loaded = select(own, Summary::isLoaded);
-        lost.addAll(check(rosters.own(), loaded).rosters());
+    private void checkRows(Set<RosterId> own) {
+        lost.addAll(check(own, select(reported, Summary::isLoaded)).rosters());
         if (!lost.isEmpty()) {
             compareAt = nanoTime.getAsLong();
             reviewWithin(0);
-            lost.retainAll(loaded);
-            lost.removeAll(requests()
-                    .submit(lost, id -> new SaveCommand.RequireFullSave())
-                    .keySet());
+            Answers<RosterId, Boolean> told =
+                    requests().ask(lost, id -> new Request<>(id, new SaveCommand.RequireFullSave()));
+            lost.removeAll(told.given().keySet());
+            lost.removeAll(told.absent());
         }
     }
 
@@ -275,11 +288,11 @@ public final class CommitLoop extends StoreLoop implements Committer {
         boolean isDue = nanoTime.getAsLong() - compareAt >= 0
                 || !select(summaries, roster -> roster.comparedIn() < permit.epoch())
                         .isEmpty();
-        if (!isDue) {
+        if (!isDue || summaries.isEmpty()) {
             return;
         }
         Map<RosterId, Mark> marks = table.marks(summaries.keySet());
-        compareAt = nanoTime.getAsLong() + COMPARE_NANOS;
+
         Map<RosterId, SaveCommand.Compare> commands = new TreeMap<>();
         summaries.forEach((id, roster) -> {
             Mark found = Objects.requireNonNull(marks.get(id));
@@ -289,6 +302,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
         });
         Map<RosterId, Integer> answers =
                 requests().submit(commands.keySet(), id -> Objects.requireNonNull(commands.get(id)));
+        compareAt = nanoTime.getAsLong() + (answers.size() == commands.size() ? COMPARE_NANOS : 0);
         if (answers.containsValue(Comparison.WENT_BACK.ordinal())) {
             log.warn("{} has gone back in time; replacing its workers by those in memory", table.database().place);
         }
@@ -374,15 +388,13 @@ public final class CommitLoop extends StoreLoop implements Committer {
             reviewWithin(RETRY_MILLIS);
             return false;
         }
-        if (!ids.isEmpty() && !requests().lacksAnswer() && lastSteps <= MAX_EXTENDING_STEPS) {
-            extendStop();
-        }
+
         return true;
     }
 
     private void relay(OutboxRelay relay, Permit permit) {
         Map<RosterId, Mark> compared = new TreeMap<>();
-        requests().summarize(rosters.own()).forEach((id, roster) -> {
+        requests().summarize(rosters.own()).given().forEach((id, roster) -> {
             if (roster.comparedIn() >= permit.since()) {
                 compared.put(id, roster.stored());
             }
@@ -395,34 +407,43 @@ public final class CommitLoop extends StoreLoop implements Committer {
      * them after the last save of an owner that stops at the same time.
      */
     private boolean saveRest(Permit permit) {
-        lastSteps++;
-        Map<RosterId, Summary> own = requests().summarize(rosters.own());
-        status.report(own, nanoTime.getAsLong());
+        Set<RosterId> own = rosters.own();
+        own.forEach(id -> ownedAt.put(id, nanoTime.getAsLong()));
+        Answers<RosterId, Summary> ofOwn = requests().summarize(own);
+        report(own, ofOwn);
         checkRows(own);
-        if (rest == null) {
-            compare(own, permit);
-            retryRejected(select(own, roster -> roster.rejected() > 0), permit);
-            var unused = requests().submit(own.keySet(), id -> new SaveCommand.ListRest());
-        }
-        Map<RosterId, Summary> behind = requests().summarize(rest == null ? rosters.all() : rest.keySet());
-        if (requests().lacksAnswer()) {
+        if (!lost.isEmpty()) {
             return false;
         }
-        Map<RosterId, Long> ends = rest != null
-                ? rest
-                : behind.entrySet().stream()
-                        .collect(Collectors.toMap(
-                                Map.Entry::getKey, roster -> roster.getValue().end()));
-        rest = ends;
-        behind.values().removeIf(roster -> !roster.isLoaded() || !roster.needsSave());
-        behind.entrySet()
-                .removeIf(roster -> roster.getValue().stored().number() >= ends.getOrDefault(roster.getKey(), 0L));
-        if (behind.isEmpty()) {
-            return true;
+        if (rest == null) {
+            compare(ofOwn.given(), permit);
+            retryRejected(select(reported, roster -> roster.rejected() > 0), permit);
+            rest = new TreeSet<>(rosters.all());
         }
+        Set<RosterId> open = rest;
+        Answers<RosterId, Summary> answers = requests().ask(open, id -> new Request<>(id, questionAtStop(id)));
+        open.removeAll(answers.absent());
+        Map<RosterId, Summary> behind = new TreeMap<>();
+        answers.given().forEach((id, roster) -> {
+            long end = endsAtStop.computeIfAbsent(id, first -> roster.end());
+            if (roster.isLoaded() && roster.needsSave() && roster.stored().number() < end) {
+                behind.put(id, roster);
+            } else {
+                open.remove(id);
+                extendStop();
+            }
+        });
         compare(behind, permit);
         saveInBatches(behind, permit);
-        return false;
+        return open.isEmpty();
+    }
+
+    /** A roster may have moved to an instance that stops too, and has listed its rest already. */
+    private SaveCommand<Summary> questionAtStop(RosterId id) {
+        Long owned = ownedAt.get(id);
+        return owned != null && nanoTime.getAsLong() - owned < RECENT_NANOS
+                ? new SaveCommand.ListRest()
+                : new SaveCommand.Summarize();
     }
 
     static <V> Set<RosterId> select(Map<RosterId, V> all, Predicate<V> condition) {

@@ -94,6 +94,10 @@ final class GroupCommit {
         });
         acknowledgments.send(checkpoints.values().stream().flatMap(saved -> saved.acknowledgments().stream()));
         loop.recordProgress();
+        if (checkpoints.values().stream()
+                .anyMatch(saved -> saved.acknowledgments().isEmpty())) {
+            loop.extendStop(); // not for the calls of other instances, which may never end
+        }
     }
 
     private void logRejected(RosterId id, Checkpoint checkpoint, List<Rejection> rows) {

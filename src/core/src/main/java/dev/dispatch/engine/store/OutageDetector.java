@@ -51,9 +51,9 @@ final class OutageDetector {
         waitingSince = NOT_WAITING;
     }
 
-    /** A single failure is often only a stale connection. */
+    /** A single quick failure is often only a stale connection. */
     void failed(String reason) {
-        if (hasFailed || isSilent()) {
+        if (hasFailed || isSilentFor(SILENCE)) {
             boolean isNew = failure == null;
             failure = "%s, because the store is away: %s".formatted(effect, reason);
             if (isNew) {
@@ -72,7 +72,7 @@ final class OutageDetector {
     @Nullable
     String outage() {
         String known = failure;
-        if (known != null || !isSilent()) {
+        if (known != null || !isSilentFor(patience)) {
             return known;
         }
         // The loop cannot log this itself, because it hangs
@@ -84,8 +84,8 @@ final class OutageDetector {
         return silence;
     }
 
-    private boolean isSilent() {
+    private boolean isSilentFor(Duration time) {
         long since = waitingSince;
-        return since != NOT_WAITING && nanoTime.getAsLong() - since > patience.toNanos();
+        return since != NOT_WAITING && nanoTime.getAsLong() - since > time.toNanos();
     }
 }

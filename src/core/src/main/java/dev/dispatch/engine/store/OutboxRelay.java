@@ -166,11 +166,10 @@ public final class OutboxRelay {
     private Map<Name, WorkerLookup> findReplaced(Map<Name, Queue<Outbox.Committed>> rows, RosterRequests requests) {
         Map<Name, Queue<Outbox.Committed>> puts = new LinkedHashMap<>(rows);
         puts.values().removeIf(queue -> !isPut(queue.element()));
-        return requests.askAll(
-                puts.keySet(),
-                name -> kind(name.roster())
-                        .rosters()
-                        .submit(name.roster().key(), new RosterQuery.FindWorker(name.worker())));
+        return requests.<Name, WorkerLookup>ask(
+                        puts.keySet(),
+                        name -> new RosterRequests.Request<>(name.roster(), new RosterQuery.FindWorker(name.worker())))
+                .given();
     }
 
     private static boolean isPut(Outbox.Committed row) {

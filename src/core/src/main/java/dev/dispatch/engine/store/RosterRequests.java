@@ -2,19 +2,20 @@ package dev.dispatch.engine.store;
 
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.SaveLog;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -26,29 +27,42 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Sends the commands of a {@link CommitLoop} to rosters, and waits for their answers. Hazelcast would wait 5 s for a backup that is gone, and all
- * calls would wait as long. So this class gives up early, and the loop repeats what had no answer. Not thread-safe.
+ * Sends the commands of a {@link CommitLoop} to rosters. A roster that moves, or whose backup is frozen, answers late, and must not hold up the
+ * calls of all others. So the loop goes on with the answers that it has, and gets a late one when it repeats its request. Not thread-safe.
  */
 final class RosterRequests {
 
-    private static final long MIN_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MAX_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(16);
+    /** A wait ends when no answer has arrived for this time. */
+    private static final long QUIET_MILLIS = 100;
 
-    /** How soon a wait notices the loss of an instance. */
-    private static final long RECHECK_MILLIS = 50;
+    /** Hazelcast would wait 5 s for a backup that has moved. The pause doubles with each repetition, because a huge roster is slow. */
+    private static final long FIRST_REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A request that the loop has not repeated for this time is no longer of interest. */
+    private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final Logger log = LoggerFactory.getLogger(RosterRequests.class);
+
+    /** Equal requests share a late answer. */
+    record Request<R>(RosterId roster, EntryProcessor<Integer, Roster, ? extends @Nullable R> command) {}
+
+    /**
+     * What rosters have answered in time.
+     *
+     * @param absent the subjects whose answer was null, such as because the roster does not exist
+     */
+    record Answers<K, R>(Map<K, R> given, Set<K> absent) {}
+
+    private record Pending(CompletableFuture<?> answer, long firstSentAt, long repeatAt, long askedAt) {}
 
     private final KindRosters rosters;
     private final Instances instances;
     private final OutageDetector outages;
     private final ErrorHandler failures;
     private final LongSupplier nanoTime;
-
-    /** Doubles while answers time out, as those of huge rosters may. */
-    private long patience = MIN_PATIENCE_NANOS;
-
-    private boolean lacksAnswer;
+    private final Map<Request<?>, Pending> late = new HashMap<>();
+    private long since;
+    private boolean isIncomplete;
 
     RosterRequests(
             KindRosters rosters,
@@ -65,34 +79,25 @@ final class RosterRequests {
 
     /** Begins a step of the loop. */
     void reset() {
-        patience =
-                lacksAnswer ? Math.min(2 * patience, MAX_PATIENCE_NANOS) : Math.max(patience / 2, MIN_PATIENCE_NANOS);
-        lacksAnswer = false;
+        isIncomplete = false;
+        late.values().removeIf(pending -> nanoTime.getAsLong() - pending.askedAt() > FORGET_NANOS);
     }
 
-    /** Whether a request of this step has failed or timed out. It may have run all the same. */
-    boolean lacksAnswer() {
-        return lacksAnswer;
+    /** Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer may have run. */
+    boolean isIncomplete() {
+        return isIncomplete;
     }
 
-    /** Rosters that do not exist have no summary. */
-    Map<RosterId, SaveLog.Summary> summarize(Set<RosterId> ids) {
-        Map<String, Set<Integer>> keys = KindRosters.keysByKind(ids);
-        Map<RosterId, SaveLog.Summary> summaries = new TreeMap<>();
-        this.<String, Map<Integer, SaveLog.Summary>>askAll(
-                        keys.keySet(),
-                        kind -> rosters.of(kind)
-                                .submit(Objects.requireNonNull(keys.get(kind)), new SaveCommand.Summarize()))
-                .forEach((kind, answer) ->
-                        answer.forEach((key, summary) -> summaries.put(new RosterId(kind, key), summary)));
-        return summaries;
+    Answers<RosterId, SaveLog.Summary> summarize(Set<RosterId> ids) {
+        return ask(new TreeSet<>(ids), id -> new Request<>(id, new SaveCommand.Summarize()));
     }
 
     /** Returns the answers that have arrived and are not null. */
     <R> Map<RosterId, R> submit(
             Collection<RosterId> ids,
             Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command) {
-        return askAll(ids, id -> rosters.submit(id, command.apply(id)));
+        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)))
+                .given();
     }
 
     /** Does not wait for the answer. */
@@ -107,40 +112,89 @@ final class RosterRequests {
                         Runnable::run);
     }
 
-    /** Sends all requests before it waits for the first answer. Returns the answers that have arrived and are not null. */
-    <K, R> Map<K, R> askAll(Collection<K> subjects, Function<K, CompletionStage<? extends @Nullable R>> request) {
+    /** Sends all requests before it waits for the first answer. Does not wait for a request that is already late. */
+    <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf) {
         outages.endWait();
-        Permit permit = instances.permit();
-        Map<K, CompletableFuture<? extends @Nullable R>> pending = new LinkedHashMap<>();
-        subjects.forEach(subject -> pending.put(subject, request.apply(subject).toCompletableFuture()));
-        long deadline = nanoTime.getAsLong() + patience;
-        Map<K, R> answers = new LinkedHashMap<>();
-        pending.forEach((subject, future) -> {
-            R answer = await(future, permit, deadline);
-            if (answer != null) {
-                answers.put(subject, answer);
+        long present = instances.permit().since();
+        if (present != since) {
+            late.clear(); // their backups may be lost
+            since = present;
+        }
+        Map<K, Request<R>> requests = new LinkedHashMap<>();
+        Map<K, Pending> sent = new LinkedHashMap<>();
+        List<CompletableFuture<?>> awaited = new ArrayList<>();
+        for (K subject : subjects) {
+            Request<R> request = requestOf.apply(subject);
+            Pending earlier = late.isEmpty() ? null : late.remove(request);
+            Pending pending = earlier == null ? send(request) : repeatIfDue(request, earlier);
+            requests.put(subject, request);
+            sent.put(subject, pending);
+            if (earlier == null) {
+                awaited.add(pending.answer());
+            } else {
+                isIncomplete = true;
+            }
+        }
+        await(awaited);
+        Answers<K, R> answers = new Answers<>(new LinkedHashMap<>(), new LinkedHashSet<>());
+        sent.forEach((subject, pending) -> {
+            if (pending.answer().isDone()) {
+                collect(subject, pending.answer(), answers);
+            } else {
+                late.put(requests.get(subject), pending);
+                isIncomplete = true;
             }
         });
         outages.beginWait();
         return answers;
     }
 
-    private <R> @Nullable R await(CompletableFuture<? extends @Nullable R> answer, Permit permit, long deadline) {
-        while (answer.isDone()
-                || (nanoTime.getAsLong() - deadline < 0 && instances.permit().since() == permit.since())) {
+    private Pending send(Request<?> request) {
+        long now = nanoTime.getAsLong();
+        return new Pending(
+                rosters.submit(request.roster(), request.command()).toCompletableFuture(),
+                now,
+                now + FIRST_REPEAT_NANOS,
+                now);
+    }
+
+    private Pending repeatIfDue(Request<?> request, Pending earlier) {
+        long now = nanoTime.getAsLong();
+        if (earlier.answer().isDone() || now - earlier.repeatAt() < 0) {
+            return new Pending(earlier.answer(), earlier.firstSentAt(), earlier.repeatAt(), now);
+        }
+        return new Pending(send(request).answer(), earlier.firstSentAt(), now + 2 * (now - earlier.firstSentAt()), now);
+    }
+
+    private static void await(List<CompletableFuture<?>> answers) {
+        while (!answers.isEmpty()) {
             try {
-                return answer.get(RECHECK_MILLIS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                log.trace("Still waiting for a roster", e);
-            } catch (ExecutionException e) {
-                failures.handleError(new CompletionException(e.getCause()));
-                break;
+                // Answers mostly arrive in order, so this thread wakes only once
+                answers.get(answers.size() - 1).get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                // The caller looks at each answer
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                break;
+                return;
+            }
+            if (!answers.removeIf(CompletableFuture::isDone)) {
+                return;
             }
         }
-        lacksAnswer = true;
-        return null;
+    }
+
+    @SuppressWarnings("unchecked") // the answer is that of an equal request
+    private <K, R> void collect(K subject, CompletableFuture<?> done, Answers<K, R> answers) {
+        try {
+            R answer = (R) done.join();
+            if (answer == null) {
+                answers.absent().add(subject);
+            } else {
+                answers.given().put(subject, answer);
+            }
+        } catch (CompletionException e) {
+            isIncomplete = true;
+            failures.handleError(e);
+        }
     }
 }

@@ -75,7 +75,6 @@ class DeadlineIndexTests {
                 -4,
                 5,
                 -6,
-                7,
                 null);
 
         workers.add(new WorkerSnapshot("Ada", entry, 0, 0, 8, 0, null), 0);

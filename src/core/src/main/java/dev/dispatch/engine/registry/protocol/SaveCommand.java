@@ -64,11 +64,11 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
     }
 
     /** See {@link WorkerRoster#listRest}. */
-    record ListRest() implements SaveCommand<Boolean> {
+    record ListRest() implements SaveCommand<SaveLog.Summary> {
         @Override
-        public Boolean run(WorkerRoster roster) {
+        public SaveLog.Summary run(WorkerRoster roster) {
             roster.listRest();
-            return true;
+            return roster.summary();
         }
     }
 
