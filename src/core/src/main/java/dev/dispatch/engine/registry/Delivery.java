@@ -60,7 +60,10 @@ final class Delivery {
     private final Deque<Copy> open = new ArrayDeque<>();
 
     private long load;
+
+    /** Hazelcast does not resend a copy that may have run, because {@code fail.on.indeterminate.state} is set. */
     private int copiesThatMayHaveRun;
+
     private int answer;
 
     /** The {@code nanoTime} before which no copy follows one that has failed. */

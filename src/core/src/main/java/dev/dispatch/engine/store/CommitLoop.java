@@ -6,6 +6,7 @@ import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.SaveLog.Comparison;
 import dev.dispatch.engine.roster.SaveLog.Summary;
@@ -217,8 +218,11 @@ public final class CommitLoop extends StoreLoop implements Committer {
         if (requests().isIncomplete()) {
             reviewWithin(LATE_ANSWER_MILLIS);
         }
-        outages.succeeded();
-        status.succeeded();
+        // A step that has left its commit for later does not show that the store can be written again
+        if (!commits().hasFailed() || !requests().isIncomplete()) {
+            outages.succeeded();
+            status.succeeded();
+        }
         recordProgress();
         return Math.max(0, TimeUnit.NANOSECONDS.toMillis(reviewAt - nanoTime.getAsLong()) + 1);
     }
@@ -274,6 +278,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
     private void checkRows(Set<RosterId> own) {
         lost.addAll(check(own, select(reported, Summary::isLoaded)).rosters());
         if (!lost.isEmpty()) {
+            restartStop();
             compareAt = nanoTime.getAsLong();
             reviewWithin(0);
             Answers<RosterId, Boolean> told =
@@ -304,6 +309,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
                 requests().submit(commands.keySet(), id -> Objects.requireNonNull(commands.get(id)));
         compareAt = nanoTime.getAsLong() + (answers.size() == commands.size() ? COMPARE_NANOS : 0);
         if (answers.containsValue(Comparison.WENT_BACK.ordinal())) {
+            restartStop();
             log.warn("{} has gone back in time; replacing its workers by those in memory", table.database().place);
         }
         Set<RosterId> diverged = select(answers, answer -> answer == Comparison.DIVERGED.ordinal());
@@ -393,12 +399,10 @@ public final class CommitLoop extends StoreLoop implements Committer {
     }
 
     private void relay(OutboxRelay relay, Permit permit) {
-        Map<RosterId, Mark> compared = new TreeMap<>();
-        requests().summarize(rosters.own()).given().forEach((id, roster) -> {
-            if (roster.comparedIn() >= permit.since()) {
-                compared.put(id, roster.stored());
-            }
-        });
+        Map<RosterId, Mark> compared = requests()
+                .submit(
+                        new TreeSet<>(rosters.own()),
+                        id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark()));
         reviewWithin(relay.apply(compared, requests()));
     }
 
@@ -435,7 +439,14 @@ public final class CommitLoop extends StoreLoop implements Committer {
         });
         compare(behind, permit);
         saveInBatches(behind, permit);
-        return open.isEmpty();
+        saveRequested(permit);
+        return rest != null && open.isEmpty();
+    }
+
+    /** The store has lost what a stop may already count as saved. */
+    private void restartStop() {
+        rest = null;
+        endsAtStop.clear();
     }
 
     /** A roster may have moved to an instance that stops too, and has listed its rest already. */

@@ -35,6 +35,7 @@ final class GroupCommit {
     /** The rejected workers that the log has named. */
     private final Set<Name> logged = new HashSet<>();
 
+    private boolean hasFailed;
     private int rejectedBefore;
     private long retryPause = MIN_RETRY_NANOS;
     private long retriedAt;
@@ -61,7 +62,9 @@ final class GroupCommit {
             if (!present.isGrantedSince(permit.since())) {
                 return false;
             }
+            hasFailed = true;
             FencedTable.Outcome outcome = table.commit(present.epoch(), checkpoints, loop.clock.millis());
+            hasFailed = false;
             if (outcome instanceof FencedTable.Committed) {
                 committed(checkpoints, present.epoch());
                 return true;
@@ -77,6 +80,11 @@ final class GroupCommit {
             checkpoints.putAll(takeCheckpoints(rejected.rows().keySet(), rejected.rows()));
         }
         return true;
+    }
+
+    /** Whether the last commit has thrown an exception. */
+    boolean hasFailed() {
+        return hasFailed;
     }
 
     private Map<RosterId, Checkpoint> takeCheckpoints(

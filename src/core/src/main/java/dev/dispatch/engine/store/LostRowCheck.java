@@ -12,12 +12,19 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Notices that the store has lost rows, by looking for one row that it had. Not thread-safe, except for {@link #loaded}. */
 final class LostRowCheck {
 
     private static final RosterQuery.SelectWorkers FIRST_WORKER =
             new RosterQuery.SelectWorkers(new WorkerQuery("", WorkerOrder.NAME, false, null), 1);
+
+    /** Calls wait meanwhile. */
+    private static final long PATIENCE_MILLIS = 250;
+
+    private static final Logger log = LoggerFactory.getLogger(LostRowCheck.class);
 
     private final StoreTable table;
     private final KindRosters rosters;
@@ -77,7 +84,11 @@ final class LostRowCheck {
         RosterId id = candidates.removeFirst();
         Roster.Slice first = rosters.submit(id, FIRST_WORKER)
                 .toCompletableFuture()
-                .orTimeout(10, TimeUnit.SECONDS)
+                .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> {
+                    log.debug("{} did not answer; the next check asks another roster", id, failure);
+                    return null;
+                })
                 .join();
         return first == null || first.workers().isEmpty()
                 ? null

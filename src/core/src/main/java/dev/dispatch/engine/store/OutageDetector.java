@@ -2,7 +2,6 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,6 +18,9 @@ final class OutageDetector {
     /** A program that blocks the store in one transaction does so in many. */
     private static final Duration SILENCE_WARNINGS = Duration.ofMinutes(10);
 
+    /** A longer silence is always logged, because hardly any transaction takes this long. */
+    private static final Duration LONG_SILENCE = Duration.ofSeconds(10);
+
     private static final long NOT_WAITING = Long.MIN_VALUE;
     private static final Logger log = LoggerFactory.getLogger(OutageDetector.class);
 
@@ -26,7 +28,8 @@ final class OutageDetector {
     private final String effect;
     private final String silence;
     private final LongSupplier nanoTime;
-    private final AtomicLong warnAt;
+    private long warnAt;
+    private long warnedOf = NOT_WAITING;
     private volatile long waitingSince = NOT_WAITING;
     private volatile @Nullable String failure;
     private boolean hasFailed;
@@ -38,7 +41,7 @@ final class OutageDetector {
                 "%s, because the store has not answered for %d s. If the transaction of a caller blocks the store, use onCommit()"
                         .formatted(effect, patience.toSeconds());
         this.nanoTime = nanoTime;
-        this.warnAt = new AtomicLong(nanoTime.getAsLong());
+        this.warnAt = nanoTime.getAsLong();
     }
 
     /** The loop begins to use the store, or has got an answer and goes on. */
@@ -75,13 +78,18 @@ final class OutageDetector {
         if (known != null || !isSilentFor(patience)) {
             return known;
         }
-        // The loop cannot log this itself, because it hangs
-        long due = warnAt.get();
+        warnOfSilence();
+        return silence;
+    }
+
+    /** The loop cannot log this itself, because it hangs. */
+    private synchronized void warnOfSilence() {
         long now = nanoTime.getAsLong();
-        if (now - due >= 0 && warnAt.compareAndSet(due, now + SILENCE_WARNINGS.toNanos())) {
+        if (warnedOf != waitingSince && (now - warnAt >= 0 || isSilentFor(LONG_SILENCE))) {
+            warnedOf = waitingSince;
+            warnAt = now + SILENCE_WARNINGS.toNanos();
             log.warn("{}", silence);
         }
-        return silence;
     }
 
     private boolean isSilentFor(Duration time) {

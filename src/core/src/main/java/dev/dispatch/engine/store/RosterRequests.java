@@ -62,6 +62,7 @@ final class RosterRequests {
     private final LongSupplier nanoTime;
     private final Map<Request<?>, Pending> late = new HashMap<>();
     private long since;
+    private long stepAt;
     private boolean isIncomplete;
 
     RosterRequests(
@@ -80,7 +81,9 @@ final class RosterRequests {
     /** Begins a step of the loop. */
     void reset() {
         isIncomplete = false;
-        late.values().removeIf(pending -> nanoTime.getAsLong() - pending.askedAt() > FORGET_NANOS);
+        // By the step before, which may have been long
+        late.values().removeIf(pending -> stepAt - pending.askedAt() > FORGET_NANOS);
+        stepAt = nanoTime.getAsLong();
     }
 
     /** Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer may have run. */

@@ -59,6 +59,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
                 recordType("dispatch.call-reply", Call.Reply.class),
+                recordType("dispatch.find-stored-mark", WorkerCommand.FindStoredMark.class),
                 recordType("dispatch.mark", Mark.class),
                 recordType("dispatch.checkpoint", Checkpoint.class),
                 recordType("dispatch.acknowledgment", Acknowledgment.class),

@@ -6,6 +6,7 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -110,6 +111,13 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.reschedule(deadlines);
+        }
+    }
+
+    record FindStoredMark() implements RosterQuery<Mark> {
+        @Override
+        public Mark run(Roster roster) {
+            return ((WorkerRoster) roster).saves().stored();
         }
     }
 
