@@ -34,6 +34,7 @@ class OutboxRelayTests {
         Mark stored = Objects.requireNonNull(roster.checkpoint()).to();
         roster.compare(Mark.NONE, stored, 0);
         RosterRequests requests = mock();
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
         when(requests.submit(any(), any())).then(call -> {
             isWritable = staysWritable;
             Function<RosterId, ApplyOutbox> command = call.getArgument(1);
