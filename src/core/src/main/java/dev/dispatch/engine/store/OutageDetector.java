@@ -18,7 +18,7 @@ final class OutageDetector {
     /** A program that blocks the store in one transaction does so in many. */
     private static final Duration SILENCE_WARNINGS = Duration.ofMinutes(10);
 
-    /** A longer silence is always logged, because hardly any transaction takes this long. */
+    /** Each silence of this length is logged, because it is more likely an outage than a blocking transaction. */
     private static final Duration LONG_SILENCE = Duration.ofSeconds(10);
 
     private static final long NOT_WAITING = Long.MIN_VALUE;
