@@ -105,9 +105,9 @@ record NetworkFaults(Run run, Cluster cluster, Row row) {
         Host host = cluster.network().add();
         cluster.network().cut(List.of(host), hosts(cluster.instances()));
         Instance newcomer = cluster.start(host);
-        cluster.await(newcomer + " started its engine", () -> newcomer.engineStartedAt() != Long.MAX_VALUE);
+        awaitComplaint(newcomer, "cannot reach");
         holdUntil(newcomer.engineStartedAt() + PAST_DEATH_MILLIS);
-        requireRefused(newcomer, "");
+        requireRefused(newcomer, "cannot reach");
         heal();
         cluster.stop(List.of(newcomer));
     }
@@ -127,6 +127,7 @@ record NetworkFaults(Run run, Cluster cluster, Row row) {
         }
         long start = currentTimeMillis();
         Instance stranger = cluster.start(host, settings);
+        awaitComplaint(stranger, keyword);
         while (!stranger.hasEnded()
                 && currentTimeMillis() - Math.min(stranger.engineStartedAt(), start + Cluster.PATIENCE.toMillis())
                         < 33_000) {
@@ -135,6 +136,16 @@ record NetworkFaults(Run run, Cluster cluster, Row row) {
         }
         cluster.kill(List.of(stranger));
         requireRefused(stranger, keyword);
+    }
+
+    /** Waits until an instance has logged the keyword or has ended, which takes long on a busy machine. */
+    private static void awaitComplaint(Instance stranger, String keyword) throws IOException {
+        long deadline = currentTimeMillis() + Cluster.PATIENCE.toMillis();
+        while (!stranger.hasEnded()
+                && stranger.complaints().noneMatch(line -> line.contains(keyword))
+                && currentTimeMillis() < deadline) {
+            holdUntil(currentTimeMillis() + 200);
+        }
     }
 
     private void requireRefused(Instance stranger, String keyword) throws IOException {
