@@ -57,12 +57,17 @@ class ArchitectureTest {
             "engine.cluster",
             "engine.registry.protocol",
             "engine.registry",
+            "engine.sql",
+            "engine.save",
+            "engine.outbox",
             "engine.store",
             "engine.membership",
             "engine.pool",
             "engine.state",
             "engine.observation",
             "engine.turn",
+            "engine.call",
+            "engine.testkit",
             "engine.console",
             "engine.boot",
             "center.settings",
@@ -83,8 +88,8 @@ class ArchitectureTest {
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
-            "engine.state", Set.of("engine.turn", "engine.boot"),
-            "engine.turn", Set.of("engine.console", "engine.boot"),
+            "engine.state", Set.of("engine.turn", "engine.call", "engine.testkit", "engine.boot"),
+            "engine.turn", Set.of("engine.call", "engine.testkit", "engine.console", "engine.boot"),
             "engine.console", Set.of("engine.boot"),
             "engine.boot", Set.of(),
             "center.patrol", Set.of("center.operations"),
@@ -156,7 +161,11 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theDatabaseStaysInTheStore = noClasses()
             .that()
-            .resideOutsideOfPackages("dev.dispatch.*.store", "dev.dispatch.engine.pool")
+            .resideOutsideOfPackages(
+                    "dev.dispatch.*.store",
+                    "dev.dispatch.engine.sql",
+                    "dev.dispatch.engine.outbox",
+                    "dev.dispatch.engine.pool")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -175,6 +184,8 @@ class ArchitectureTest {
                     "dev.dispatch.*.cluster..",
                     "dev.dispatch..registry..",
                     "dev.dispatch.*.store",
+                    "dev.dispatch.engine.save",
+                    "dev.dispatch.engine.outbox",
                     "dev.dispatch.engine.membership",
                     "dev.dispatch.engine.turn",
                     "dev.dispatch.engine.boot",

@@ -1,8 +1,8 @@
 package dev.dispatch.worker;
 
-import dev.dispatch.engine.turn.KindWorkers;
-import dev.dispatch.engine.turn.ManualClock;
-import dev.dispatch.engine.turn.ManualRoster;
+import dev.dispatch.engine.call.KindWorkers;
+import dev.dispatch.engine.testkit.ManualClock;
+import dev.dispatch.engine.testkit.ManualRoster;
 import java.time.Duration;
 import java.time.Instant;
 import tools.jackson.databind.json.JsonMapper;

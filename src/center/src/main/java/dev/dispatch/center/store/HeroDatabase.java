@@ -3,18 +3,18 @@ package dev.dispatch.center.store;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.StateType;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.Database;
-import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.RosterId;
-import dev.dispatch.engine.store.Schema;
-import dev.dispatch.engine.store.StoreException;
-import dev.dispatch.engine.store.StoreTable;
-import dev.dispatch.engine.store.StoreTable.Row;
-import dev.dispatch.engine.store.TableNames;
-import dev.dispatch.engine.store.Upsert;
-import dev.dispatch.engine.store.WriteBehindTable;
+import dev.dispatch.engine.save.StoreTable;
+import dev.dispatch.engine.save.StoreTable.Row;
+import dev.dispatch.engine.save.WriteBehindTable;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.Schema;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.TableNames;
+import dev.dispatch.engine.sql.Upsert;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ class HeroDatabase extends Database {
      * One of unknown cause is not: the hero can live in the other half of a split.
      */
     @Override
-    protected boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+    public boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
         return next.enlistedAt() == old.enlistedAt()
                 ? old.cause() == null && (!next.lives() || old.turns() <= next.turns())
                 : next.enlistedAt() > old.enlistedAt();

@@ -6,7 +6,7 @@ import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Schedule.StoreSettings;
 import dev.dispatch.center.store.SimulatedStore;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.StoreException;
+import dev.dispatch.engine.sql.StoreException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;

@@ -6,10 +6,10 @@ import static dev.dispatch.testing.PostgresqlServer.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.process.Answer;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.Connections;
-import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.RosterId;
+import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;

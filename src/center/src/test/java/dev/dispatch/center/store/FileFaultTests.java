@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.store.Connections;
+import dev.dispatch.engine.sql.Connections;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;

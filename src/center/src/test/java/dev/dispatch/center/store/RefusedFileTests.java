@@ -4,12 +4,12 @@ import static dev.dispatch.center.replay.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.store.Connections;
-import dev.dispatch.engine.store.Dialect;
-import dev.dispatch.engine.store.RosterId;
-import dev.dispatch.engine.store.StoreException;
+import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.Mount;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.save.StoreStatus;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;

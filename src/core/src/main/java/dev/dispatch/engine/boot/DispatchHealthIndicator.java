@@ -2,7 +2,7 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.observation.StoreHealth;
-import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.save.StoreStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

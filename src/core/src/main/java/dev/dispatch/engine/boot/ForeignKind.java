@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
@@ -7,7 +8,6 @@ import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.SettingNames;
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.store.OutboxRelay;
 import dev.dispatch.engine.store.WorkerStore;
 import java.time.Duration;
 import java.util.Map;

@@ -36,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * @param type by which the beans can be injected
  */
-record WorkersRegistrar(Class<?> type, Function<WorkerKind<?>, Workers<?>> factory)
+public record WorkersRegistrar(Class<?> type, Function<WorkerKind<?>, Workers<?>> factory)
         implements BeanDefinitionRegistryPostProcessor {
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.membership;
 
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.InstanceTable.ClusterRow;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.MemberList;
-import dev.dispatch.engine.store.StoreException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;

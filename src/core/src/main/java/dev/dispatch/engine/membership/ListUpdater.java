@@ -1,8 +1,8 @@
 package dev.dispatch.engine.membership;
 
 import dev.dispatch.engine.membership.LocalMember.Peer;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.MemberList;
-import dev.dispatch.engine.store.StoreException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.observation;
 
-import dev.dispatch.engine.store.StoreStatus;
+import dev.dispatch.engine.save.StoreStatus;
 import java.util.Objects;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;

@@ -2,16 +2,22 @@ package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.WorkerRow.UPSERT;
 
+import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Rejection;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.FencedTable.Committed;
-import dev.dispatch.engine.store.FencedTable.Outcome;
-import dev.dispatch.engine.store.FencedTable.Rejected;
-import dev.dispatch.engine.store.FencedTable.StaleEpoch;
-import dev.dispatch.engine.store.FencedTable.StaleMark;
+import dev.dispatch.engine.save.FencedTable.Committed;
+import dev.dispatch.engine.save.FencedTable.Outcome;
+import dev.dispatch.engine.save.FencedTable.Rejected;
+import dev.dispatch.engine.save.FencedTable.StaleEpoch;
+import dev.dispatch.engine.save.FencedTable.StaleMark;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Pipeline;
+import dev.dispatch.engine.sql.RejectionSearch;
+import dev.dispatch.engine.sql.StoreException;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,10 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.store.FencedTable.Committed;
-import dev.dispatch.engine.store.FencedTable.Outcome;
+import dev.dispatch.engine.save.FencedTable.Committed;
+import dev.dispatch.engine.save.FencedTable.Outcome;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;

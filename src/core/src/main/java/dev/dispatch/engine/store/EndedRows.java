@@ -3,7 +3,10 @@ package dev.dispatch.engine.store;
 import static dev.dispatch.engine.store.WorkerRow.UPSERT;
 
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.save.StoreTable;
+import dev.dispatch.engine.sql.Database;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,8 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.cluster.member.MemberAddresses;
+import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.time.Duration;

@@ -1,6 +1,12 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.MysqlDialect;
+import dev.dispatch.engine.sql.Pipeline;
+import dev.dispatch.engine.sql.PostgresqlDialect;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

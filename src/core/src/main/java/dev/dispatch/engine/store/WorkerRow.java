@@ -2,9 +2,11 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;

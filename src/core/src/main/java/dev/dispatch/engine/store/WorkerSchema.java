@@ -2,6 +2,11 @@ package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.WorkerRow.TABLE;
 
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.Schema;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.TableNames;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -3,13 +3,19 @@ package dev.dispatch.engine.store;
 import static dev.dispatch.engine.store.WorkerRow.TABLE;
 import static dev.dispatch.engine.store.WorkerRow.UPSERT;
 
+import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.save.FencedTable;
+import dev.dispatch.engine.sql.ApplicationDatabase;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.store.WorkerRow.QueryableJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -181,7 +187,7 @@ class WorkerTable extends Database implements FencedTable {
     }
 
     @Override
-    protected boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+    public boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
 
         return next.enlistedAt() == old.enlistedAt()
                 ? old.lives() && (!next.lives() || AGE.compare(next, old) >= 0)

@@ -1,4 +1,4 @@
-/** Keeps workers in SQLite or PostgreSQL, so that they outlive the last instance. {@link dev.dispatch.engine.store.StoreLoop} loads and saves them. */
+/** Keeps workers in SQLite or PostgreSQL, so that they outlive the last instance. {@link dev.dispatch.engine.save.StoreLoop} loads and saves them. */
 @NullMarked
 package dev.dispatch.engine.store;
 

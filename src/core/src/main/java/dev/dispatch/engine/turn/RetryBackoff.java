@@ -17,7 +17,7 @@ public final class RetryBackoff {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** The process of {@link ManualRoster}. Its retries have no jitter, as unit tests count them. */
-    static final UUID UNIT_TEST = new UUID(0, 0);
+    public static final UUID UNIT_TEST = new UUID(0, 0);
 
     private RetryBackoff() {}
 

@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An attempt of a worker's turn. It runs in one thread; others may interrupt it. */
-final class RunningTurn<S> implements Turn {
+public final class RunningTurn<S> implements Turn {
     private static final ThreadLocal<@Nullable RunningTurn<?>> CURRENT = new ThreadLocal<>();
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -64,7 +64,8 @@ final class RunningTurn<S> implements Turn {
     private volatile boolean isAbandoned;
 
     /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. */
-    RunningTurn(WorkerKind<S> kind, int roster, WorkerSnapshot worker, Set<Long> withdrawn, InstantSource clock) {
+    public RunningTurn(
+            WorkerKind<S> kind, int roster, WorkerSnapshot worker, Set<Long> withdrawn, InstantSource clock) {
         this.roster = roster;
         this.kind = kind;
         this.worker = worker;
@@ -76,7 +77,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** Whether this thread is taking a turn. */
-    static boolean isInTurn() {
+    public static boolean isInTurn() {
         return CURRENT.get() != null;
     }
 
@@ -108,7 +109,7 @@ final class RunningTurn<S> implements Turn {
         return wasAttempted;
     }
 
-    boolean hasResult() {
+    public boolean hasResult() {
         return result != null;
     }
 
@@ -119,13 +120,13 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** Only after the attempt has ended. */
-    Result result() {
+    public Result result() {
         return Objects.requireNonNull(result);
     }
 
     /** Why the attempt has failed; null if it has not. */
     @Nullable
-    Causes failedWith() {
+    public Causes failedWith() {
         return failedWith;
     }
 
@@ -143,7 +144,7 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** Runs the attempt and sets its result, or returns false if it was cancelled. Nothing that a worker throws gets out. */
-    boolean run() {
+    public boolean run() {
         if (!begin()) {
             return false;
         }

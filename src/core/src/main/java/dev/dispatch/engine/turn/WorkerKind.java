@@ -45,7 +45,7 @@ public record WorkerKind<S>(
         }
     }
 
-    Timing timing(S state) {
+    public Timing timing(S state) {
         Schedule schedule = Objects.requireNonNull(worker.get().schedule(state), "The schedule is null");
         return (Timing) TIMING.get(schedule);
     }
@@ -56,7 +56,7 @@ public record WorkerKind<S>(
     }
 
     /** Throws an {@link UnreadableStateException} if the state does not fit its type. */
-    Decoded<S> read(WorkerSnapshot worker) {
+    public Decoded<S> read(WorkerSnapshot worker) {
         try {
             return codec.read(WorkerEntry.of(worker).state());
         } catch (IllegalStateException e) {
@@ -65,11 +65,11 @@ public record WorkerKind<S>(
     }
 
     /** Writes a state, unless it is too large. */
-    byte[] write(S state, Decoded<S> before) {
+    public byte[] write(S state, Decoded<S> before) {
         return checked(codec.write(state, before));
     }
 
-    byte[] write(S state) {
+    public byte[] write(S state) {
         return checked(codec.write(state));
     }
 

@@ -112,7 +112,7 @@ class BadDaysTests {
                         "spring.application.name=" + cluster,
                         "spring.config.name=none",
                         "logging.level.dev.dispatch.worker=info",
-                        "logging.level.dev.dispatch.engine.store=info",
+                        "logging.level.dev.dispatch.engine=info",
                         "logging.level.com.hazelcast=error")
                 .run(settings);
         instances.add(instance);

@@ -8,8 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxCursor;
+import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.sql.ApplicationDatabase;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.FencedTable.Committed;
+import dev.dispatch.engine.save.FencedTable.Committed;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Makes and commits checkpoints without a roster. */
-final class Checkpoints {
+public final class Checkpoints {
     private Checkpoints() {}
 
     /** {@link Mark#NONE} for 0. Hashes use all 64 bits. */
@@ -22,13 +23,13 @@ final class Checkpoints {
         return new Mark(number, number * 0x9E3779B97F4A7C15L);
     }
 
-    static List<WorkerSnapshot> workers(String... names) {
+    public static List<WorkerSnapshot> workers(String... names) {
         return Stream.of(names)
                 .map(name -> WorkerTableTests.worker(name, 1, "{}", null, 0))
                 .toList();
     }
 
-    static String[] numbered(int count) {
+    public static String[] numbered(int count) {
         return IntStream.range(0, count).mapToObj(number -> "w" + number).toArray(String[]::new);
     }
 

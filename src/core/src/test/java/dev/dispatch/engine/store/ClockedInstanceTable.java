@@ -1,5 +1,7 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.sql.ApplicationDatabase;
+import dev.dispatch.engine.sql.StoreException;
 import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 

@@ -10,9 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.store.FencedTable.Committed;
-import dev.dispatch.engine.store.FencedTable.Outcome;
-import dev.dispatch.engine.store.FencedTable.StaleEpoch;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.save.FencedTable.Committed;
+import dev.dispatch.engine.save.FencedTable.Outcome;
+import dev.dispatch.engine.save.FencedTable.StaleEpoch;
+import dev.dispatch.engine.sql.Pipeline;
+import dev.dispatch.engine.sql.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

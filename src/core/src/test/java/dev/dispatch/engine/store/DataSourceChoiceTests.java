@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.Workers;

@@ -7,6 +7,7 @@ import static dev.dispatch.engine.store.OpenStores.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.sql.Connections;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.TestSettings;

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.sql.ApplicationDatabase;
+import dev.dispatch.engine.sql.EmbeddedDatabaseCheck;
 import dev.dispatch.testing.LoggedWarnings;
 import java.nio.file.Path;
 import java.sql.Statement;

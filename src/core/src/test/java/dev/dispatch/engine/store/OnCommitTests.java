@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Status;

@@ -2,10 +2,15 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxCursor;
+import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxCursor;
+import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.Pgpool;
 import dev.dispatch.testing.PostgresqlServer;

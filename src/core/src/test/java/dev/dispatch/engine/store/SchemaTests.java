@@ -2,6 +2,7 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Files;

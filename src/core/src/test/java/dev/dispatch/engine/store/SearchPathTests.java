@@ -7,9 +7,12 @@ import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.sql.TableNames;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;

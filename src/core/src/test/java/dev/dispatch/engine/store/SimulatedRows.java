@@ -1,11 +1,16 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.save.FencedTable;
+import dev.dispatch.engine.save.StoreTable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

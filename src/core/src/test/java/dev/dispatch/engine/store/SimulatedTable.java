@@ -1,8 +1,14 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.save.FencedTable;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;

@@ -64,7 +64,7 @@ class StoreGuardTests {
                 .web(WebApplicationType.NONE)
                 .initializers(context -> context.getBeanFactory().registerSingleton("meters", meters))
                 .properties(
-                        "logging.level.dev.dispatch.engine.store=warn",
+                        "logging.level.dev.dispatch.engine=warn",
                         "dispatch.store.file=" + file,
                         url.startsWith("jdbc:sqlite") ? "dispatch.store.type=sqlite" : "dispatch.store.url=" + url,
                         "dispatch.store.username=" + PostgresqlServer.USER,

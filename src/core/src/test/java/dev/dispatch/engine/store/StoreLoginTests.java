@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.sql.Connection;

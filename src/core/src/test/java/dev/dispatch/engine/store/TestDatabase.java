@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.sql.Connections;
 import dev.dispatch.testing.MysqlServer;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;

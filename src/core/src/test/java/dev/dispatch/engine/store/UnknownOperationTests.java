@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.outbox.OutboxBacklog;
+import dev.dispatch.engine.outbox.OutboxRelay;
+import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
@@ -31,7 +34,7 @@ class UnknownOperationTests {
         try (HikariDataSource pool = ItemApplication.pool(database.create(folder));
                 ConfigurableApplicationContext instance = ItemApplication.on(pool)
                         .web(WebApplicationType.NONE)
-                        .run("--logging.level.dev.dispatch.engine.store=warn")) {
+                        .run("--logging.level.dev.dispatch.engine=warn")) {
             @SuppressWarnings("unchecked")
             Workers<Item> items = instance.getBean(Workers.class);
             JdbcTemplate sql = new JdbcTemplate(pool);

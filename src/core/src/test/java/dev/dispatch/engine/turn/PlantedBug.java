@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.Checkpoint;
@@ -8,15 +9,14 @@ import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.SaveLog;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.store.FencedTable;
+import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.MemberList;
-import dev.dispatch.engine.store.OutboxRow;
-import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.engine.store.SimulatedInstanceTable;
 import dev.dispatch.engine.store.SimulatedRows;
 import java.util.ArrayList;

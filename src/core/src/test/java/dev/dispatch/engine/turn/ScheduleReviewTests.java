@@ -13,6 +13,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.testkit.ManualRoster;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.TestWorkers;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;

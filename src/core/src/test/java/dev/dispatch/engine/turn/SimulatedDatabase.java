@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.SimulatedRows;
-import dev.dispatch.engine.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

@@ -2,13 +2,13 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
+import dev.dispatch.engine.outbox.OutboxRow;
+import dev.dispatch.engine.outbox.OutboxRow.Operation;
 import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.schedule.Once;
-import dev.dispatch.engine.store.OutboxRow;
-import dev.dispatch.engine.store.OutboxRow.Operation;
-import dev.dispatch.engine.store.RosterId;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import java.util.ArrayList;

@@ -1,0 +1,106 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.outbox.OutboxRow;
+import dev.dispatch.engine.outbox.OutboxRow.Operation;
+import dev.dispatch.engine.outbox.OutboxWriter;
+import dev.dispatch.engine.outbox.Transactions;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.worker.OnCommit;
+import dev.dispatch.worker.Workers;
+import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks changes of a kind, and writes them to the outbox. Without one, a callback makes them. Thread-safe. */
+public final class KindOnCommit<S> implements OnCommit<S> {
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final String kind;
+    private final KindWorkers<S> workers;
+    private final RosterAccess rosters;
+    private final InstantSource clock;
+
+    private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
+
+    private volatile @Nullable OutboxWriter outbox;
+
+    KindOnCommit(String kind, KindWorkers<S> workers, RosterAccess rosters, InstantSource clock) {
+        this.kind = kind;
+        this.workers = workers;
+        this.rosters = rosters;
+        this.clock = clock;
+    }
+
+    public void use(OutboxWriter writer) {
+        outbox = writer;
+    }
+
+    @Override
+    public void enlist(String name, S state) {
+        make(Operation.ENLIST, workers.newcomer(name, state), () -> workers.enlist(name, state));
+    }
+
+    @Override
+    public void put(String name, S state) {
+        make(Operation.PUT, workers.newcomer(name, state), () -> workers.put(name, state));
+    }
+
+    @Override
+    public void run(String name) {
+        make(Operation.RUN, stateless(name), () -> workers.run(name));
+    }
+
+    @Override
+    public void terminate(String name) {
+        make(Operation.TERMINATE, stateless(name), () -> workers.terminate(name));
+    }
+
+    private Result stateless(String name) {
+        return Result.ofNew(workers.checked(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
+    }
+
+    private void make(Operation operation, Result worker, Runnable plainCall) {
+        OutboxRow row =
+                new OutboxRow(0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), worker);
+        boolean isFollowed = Transactions.isFollowed();
+        if (isFollowed && (operation == Operation.ENLIST || operation == Operation.PUT)) {
+            workers.reserve(worker); // nothing can refuse it after the commit
+        }
+        OutboxWriter writer = outbox;
+        if (writer != null && (isFollowed ? writer.add(row) : writer.addBehindOthers(row))) {
+            return;
+        }
+        if (!isFollowed) {
+            plainCall.run();
+            return;
+        }
+        if (operation == Operation.PUT) {
+            workers.requireReplaceable(worker.name());
+        }
+        if (writer != null && !hasWarnedOfCallback.getAndSet(true)) {
+            log.warn(
+                    "The transaction {} is not on the database of the store; a crash just after its commit loses its changes of {}",
+                    Transactions.name(),
+                    kind);
+        }
+        Transactions.afterCommit(isLate -> {
+            try {
+                plainCall.run();
+            } catch (RuntimeException e) {
+                // The caller would take an exception for a rollback
+                log.error(
+                        "A transaction has committed, but its {} of {} ({}) failed; nothing retries it",
+                        operation,
+                        worker.name(),
+                        kind,
+                        e);
+            }
+        });
+    }
+}

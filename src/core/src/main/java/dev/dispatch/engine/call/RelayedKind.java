@@ -1,0 +1,27 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.outbox.OutboxRelay;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+
+/** A kind as the relay of the outbox sees it. */
+public record RelayedKind<S>(KindWorkers<S> workers, RosterClient client) implements OutboxRelay.Kind {
+
+    @Override
+    public Rosters rosters() {
+        return client.rosters();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return client.isWritable();
+    }
+
+    @Override
+    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row) {
+        return workers.replacement(worker, row);
+    }
+}

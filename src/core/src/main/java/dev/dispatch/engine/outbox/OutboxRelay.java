@@ -1,0 +1,218 @@
+package dev.dispatch.engine.outbox;
+
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.ApplyOutbox;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.RosterQuery;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.Results;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.save.RosterRequests;
+import dev.dispatch.engine.sql.Database;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the rows of the outbox to the rosters of this instance, for each name in the order of their ids. Ids are not in the order of
+ * commits, so it keeps returning to the beginning; a save deletes the rows. A {@link CommitLoop} calls it. Not thread-safe.
+ */
+public final class OutboxRelay {
+
+    public static final int PAGE = 500;
+
+    /** The first step of the loop after this time finds rows whose process has ended between the commit and the wake-up call. */
+    private static final long POLL_MILLIS = 1_000;
+
+    /** How soon a row is tried again whose worker was busy. */
+    private static final long RETRY_MILLIS = 200;
+
+    /** A short turn has ended by then, so one save has the row and the turn. */
+    private static final long SAVE_MILLIS = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
+
+    /** What the relay needs of a kind. */
+    public interface Kind {
+
+        Rosters rosters();
+
+        /** Whether this instance may change rosters now. */
+        boolean isWritable();
+
+        /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
+        WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, Result row);
+    }
+
+    private record Name(RosterId roster, String worker) {}
+
+    /** Reads the first rows of some rosters after an id; {@code ofMany} says that the last page was full. */
+    public interface Pages {
+        List<Outbox.Committed> read(Set<RosterId> rosters, long after, boolean ofMany);
+    }
+
+    private final Pages pages;
+    private final Map<String, Kind> kinds;
+    private final InstantSource clock;
+
+    private final OutboxCursor cursor = new OutboxCursor();
+    private final Set<String> unknownOperations = new HashSet<>();
+
+    private long polledAt;
+    private boolean hasRest;
+    private boolean isPageFull;
+
+    /** {@code kinds} may grow later. */
+    public OutboxRelay(Database database, Map<String, Kind> kinds, InstantSource clock) {
+        this(
+                (rosters, after, ofMany) -> ofMany
+                        ? Outbox.firstOfMany(database, rosters, after, PAGE)
+                        : Outbox.first(database, rosters, after, PAGE),
+                kinds,
+                clock);
+    }
+
+    public OutboxRelay(Pages pages, Map<String, Kind> kinds, InstantSource clock) {
+        this.pages = pages;
+        this.kinds = kinds;
+        this.clock = clock;
+    }
+
+    /** Whether to look for rows although no commit has asked for it. */
+    public boolean isDue() {
+        return hasRest || Math.abs(clock.millis() - polledAt) >= POLL_MILLIS;
+    }
+
+    /**
+     * Applies a page of rows, and returns the longest pause until the next step of the loop, in milliseconds.
+     *
+     * @param loaded the stored marks of the rosters of this instance
+     */
+    public long apply(Map<RosterId, Mark> loaded, RosterRequests requests) {
+        polledAt = clock.millis();
+        hasRest = true;
+        Set<RosterId> writable = new HashSet<>(loaded.keySet());
+        writable.removeIf(id -> !kinds.containsKey(id.kind()) || !kind(id).isWritable());
+        List<Outbox.Committed> page = writable.isEmpty() ? List.of() : pages.read(writable, cursor.after(), isPageFull);
+        isPageFull = page.size() == PAGE;
+        Map<Name, Queue<Outbox.Committed>> rows = new LinkedHashMap<>();
+        page.forEach(
+                row -> rows.computeIfAbsent(new Name(row.roster(), row.worker().name()), name -> new ArrayDeque<>())
+                        .add(row));
+        int applied = 0;
+        while (!rows.isEmpty()) {
+            rows.keySet()
+                    .removeIf(name -> !writable.contains(name.roster())
+                            || !kind(name.roster()).isWritable());
+            applied += applyFirst(rows, loaded, requests);
+        }
+        if (isPageFull) {
+            cursor.advance(page.get(PAGE - 1).receipt().id(), applied, PAGE - applied);
+            return 0;
+        }
+        hasRest = applied < page.size() || cursor.after() != OutboxCursor.START;
+        cursor.rewind();
+        return applied > 0 ? SAVE_MILLIS : hasRest ? RETRY_MILLIS : POLL_MILLIS;
+    }
+
+    /** Applies and removes the first row of each name, and returns how many are applied. If a row must wait, it removes all rows of its name. */
+    private int applyFirst(
+            Map<Name, Queue<Outbox.Committed>> rows, Map<RosterId, Mark> loaded, RosterRequests requests) {
+        Map<Name, WorkerLookup> present = findReplaced(rows, requests);
+        long now = clock.millis();
+        Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
+        rows.forEach((name, queue) -> {
+            WorkerSnapshot worker =
+                    present.getOrDefault(name, WorkerLookup.UNKNOWN).worker();
+            changes.computeIfAbsent(name.roster(), id -> new ArrayList<>()).add(change(queue.remove(), worker, now));
+        });
+        Map<RosterId, long[]> answers = requests.submit(
+                changes.keySet(),
+                id -> new ApplyOutbox(
+                        Objects.requireNonNull(loaded.get(id)), Objects.requireNonNull(changes.get(id)), now));
+        changes.forEach((id, some) -> {
+            long[] refused = answers.get(id); // null if the roster has not answered
+            for (ApplyOutbox.Change change : some) {
+                if (refused == null
+                        || LongStream.of(refused)
+                                .anyMatch(row -> row == change.row().id())) {
+                    rows.remove(new Name(id, change.row().name()));
+                }
+            }
+        });
+        int applied = rows.size();
+        rows.values().removeIf(Queue::isEmpty);
+        return applied;
+    }
+
+    /** Reads the workers whose next row is a put: their deadline depends on the one that they have. */
+    private Map<Name, WorkerLookup> findReplaced(Map<Name, Queue<Outbox.Committed>> rows, RosterRequests requests) {
+        Map<Name, Queue<Outbox.Committed>> puts = new LinkedHashMap<>(rows);
+        puts.values().removeIf(queue -> !isPut(queue.element()));
+        return requests.<Name, WorkerLookup>ask(
+                        puts.keySet(),
+                        name -> new RosterRequests.Request<>(name.roster(), new RosterQuery.FindWorker(name.worker())))
+                .given();
+    }
+
+    private static boolean isPut(Outbox.Committed row) {
+        return row.operation().equals(OutboxRow.Operation.PUT.name());
+    }
+
+    private ApplyOutbox.Change change(Outbox.Committed row, @Nullable WorkerSnapshot replaced, long now) {
+        int put = replaced == null ? 1 : WorkerRoster.Update.MADE.ordinal();
+        return new ApplyOutbox.Change(
+                row.receipt(), command(row, replaced, now), isPut(row) ? put : ApplyOutbox.ANY, row.isFollowed());
+    }
+
+    /** Null if this instance cannot apply the row. */
+    private @Nullable RosterCommand<Integer> command(
+            Outbox.Committed row, @Nullable WorkerSnapshot replaced, long now) {
+        Optional<OutboxRow.Operation> operation = OutboxRow.Operation.named(row.operation());
+        if (operation.isEmpty()) {
+            if (unknownOperations.add(row.operation())) {
+                log.warn(
+                        "dispatch_outbox has the operation {}, which this version does not know, first for {} ({}); "
+                                + "such workers wait until a newer version runs, or until you delete these rows",
+                        row.operation(),
+                        row.worker().name(),
+                        row.roster().kind());
+            }
+            return null;
+        }
+        UUID id = UUID.randomUUID();
+        WorkerSelection named = WorkerSelection.named(List.of(row.worker().name()));
+        return switch (operation.get()) {
+            case ENLIST, PUT ->
+                replaced != null
+                        ? kind(row.roster()).replacement(replaced, row.worker())
+                        : new WorkerCommand.EnlistWorkers(id, Results.of(List.of(row.worker())), row.enlistAt());
+            case RUN -> new WorkerCommand.SteerWorkers(id, named, WorkerRoster.Steering.RUN, now);
+            case TERMINATE -> new RosterCommand.Terminate(id, named, now);
+        };
+    }
+
+    private Kind kind(RosterId roster) {
+        return Objects.requireNonNull(kinds.get(roster.kind()));
+    }
+}

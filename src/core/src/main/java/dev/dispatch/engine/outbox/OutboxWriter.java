@@ -1,0 +1,96 @@
+package dev.dispatch.engine.outbox;
+
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.WakeStore;
+import dev.dispatch.worker.Workers;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes the rows of a kind to the outbox, and wakes the owners of their rosters after the commit. Thread-safe. */
+public final class OutboxWriter {
+
+    /** An owner that does not answer must not delay the calls to the others. */
+    private static final long ANSWER_MILLIS = 50;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private record Committed(OutboxWriter writer, int key) implements Transactions.Action {
+
+        @Override
+        public void run(boolean isLate) {
+            if (isLate) {
+                log.error(
+                        "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
+            }
+            writer.wake(key);
+        }
+    }
+
+    private final Outbox outbox;
+    private final Rosters rosters;
+
+    /** The rosters to wake when the call that is under way has ended. */
+    private final Set<Integer> next = new HashSet<>();
+
+    private boolean isCalling;
+
+    public OutboxWriter(Outbox outbox, Rosters rosters) {
+        this.outbox = outbox;
+        this.rosters = rosters;
+    }
+
+    /** Writes a row in the present transaction; returns false if that is on another database. */
+    public boolean add(OutboxRow row) {
+        if (!outbox.isInTransaction()) {
+            return false;
+        }
+        if (outbox.isTransactionEnded()) {
+            outbox.addAndCommit(row);
+            wake(row.roster().key());
+        } else {
+            outbox.add(row);
+            Transactions.afterCommit(new Committed(this, row.roster().key()));
+        }
+        return true;
+    }
+
+    /** See {@link Outbox#addBehindOthers}. */
+    public boolean addBehindOthers(OutboxRow row) {
+        boolean isAdded = outbox.addBehindOthers(row);
+        if (isAdded) {
+            wake(row.roster().key());
+        }
+        return isAdded;
+    }
+
+    private void wake(int key) {
+        synchronized (this) {
+            next.add(key);
+            if (isCalling) {
+                return;
+            }
+            isCalling = true;
+        }
+        call();
+    }
+
+    /** Best effort: each owner also polls. */
+    private void call() {
+        Set<Integer> keys;
+        synchronized (this) {
+            keys = Set.copyOf(next);
+            next.clear();
+            isCalling = !keys.isEmpty();
+        }
+        if (!keys.isEmpty()) {
+            var unused = rosters.submit(keys, new WakeStore())
+                    .toCompletableFuture()
+                    .completeOnTimeout(Map.of(), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+                    .whenComplete((answers, failure) -> call());
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package dev.dispatch.engine.save;
+
+import dev.dispatch.engine.roster.Checkpoint;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Rejection;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerRoster;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The table of an application, in which each save is a compare-and-set. */
+public interface FencedTable extends StoreTable {
+
+    /** What came of a {@link #commit}. Unless it is {@link Committed}, nothing was written. */
+    sealed interface Outcome {}
+
+    record Committed() implements Outcome {}
+
+    /** The member list has another epoch. */
+    record StaleEpoch() implements Outcome {}
+
+    /** The store has another mark for at least one of the rosters. */
+    record StaleMark() implements Outcome {}
+
+    /** The database refuses these rows. */
+    record Rejected(Map<RosterId, List<Rejection>> rows) implements Outcome {}
+
+    /** The committed mark of each of these rosters; {@link Mark#NONE} if the store has none. */
+    Map<RosterId, Mark> marks(Set<RosterId> rosters);
+
+    /**
+     * Fills empty rosters with their workers, and holds the turns of workers that have rows in the outbox. Passes on complete rosters after each
+     * page, perhaps none. The receiver may use this table. The pages need not be consistent, because the first save of a roster checks its mark.
+     */
+    void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver);
+
+    /**
+     * Writes all checkpoints in one transaction, or none. After a {@link StoreException}, the transaction may have committed, or may still commit.
+     *
+     * @param epoch that the member list must have at the commit; 0 if there is no list
+     * @param now the end of the workers that a full checkpoint lacks
+     */
+    Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now);
+}

@@ -1,0 +1,204 @@
+package dev.dispatch.engine.save;
+
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.SaveLog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Sends the commands of a {@link CommitLoop} to rosters. A roster that moves, or whose backup is frozen, answers late, and must not hold up the
+ * calls of all others. So the loop goes on with the answers that it has, and gets a late one when it repeats its request. Not thread-safe.
+ */
+public final class RosterRequests {
+
+    /** A wait ends when no answer has arrived for this time. */
+    private static final long QUIET_MILLIS = 100;
+
+    /** Hazelcast would wait 5 s for a backup that has moved. The pause doubles with each repetition, because a huge roster is slow. */
+    private static final long FIRST_REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A request that the loop has not repeated for this time is no longer of interest. */
+    private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Logger log = LoggerFactory.getLogger(RosterRequests.class);
+
+    /** Equal requests share a late answer. */
+    public record Request<R>(RosterId roster, EntryProcessor<Integer, Roster, ? extends @Nullable R> command) {}
+
+    /**
+     * What rosters have answered in time.
+     *
+     * @param absent the subjects whose answer was null, such as because the roster does not exist
+     */
+    public record Answers<K, R>(Map<K, R> given, Set<K> absent) {}
+
+    private record Pending(CompletableFuture<?> answer, long firstSentAt, long repeatAt, long askedAt) {}
+
+    private final KindRosters rosters;
+    private final Instances instances;
+    private final OutageDetector outages;
+    private final ErrorHandler failures;
+    private final LongSupplier nanoTime;
+    private final Map<Request<?>, Pending> late = new HashMap<>();
+    private long since;
+    private long stepAt;
+    private boolean isIncomplete;
+
+    RosterRequests(
+            KindRosters rosters,
+            Instances instances,
+            OutageDetector outages,
+            ErrorHandler failures,
+            LongSupplier nanoTime) {
+        this.rosters = rosters;
+        this.instances = instances;
+        this.outages = outages;
+        this.failures = failures;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Begins a step of the loop. */
+    void reset() {
+        isIncomplete = false;
+        // By the step before, which may have been long
+        late.values().removeIf(pending -> stepAt - pending.askedAt() > FORGET_NANOS);
+        stepAt = nanoTime.getAsLong();
+    }
+
+    /** Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer may have run. */
+    boolean isIncomplete() {
+        return isIncomplete;
+    }
+
+    Answers<RosterId, SaveLog.Summary> summarize(Set<RosterId> ids) {
+        return ask(new TreeSet<>(ids), id -> new Request<>(id, new SaveCommand.Summarize()));
+    }
+
+    /** Returns the answers that have arrived and are not null. */
+    public <R> Map<RosterId, R> submit(
+            Collection<RosterId> ids,
+            Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command) {
+        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)))
+                .given();
+    }
+
+    /** Does not wait for the answer. */
+    void tell(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
+        var unused = rosters.submit(id, command)
+                .whenCompleteAsync(
+                        (answer, failure) -> {
+                            if (failure != null) {
+                                log.debug("{} may have missed {}", id, command, failure);
+                            }
+                        },
+                        Runnable::run);
+    }
+
+    /** Sends all requests before it waits for the first answer. Does not wait for a request that is already late. */
+    public <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf) {
+        outages.endWait();
+        long present = instances.permit().since();
+        if (present != since) {
+            late.clear(); // their backups may be lost
+            since = present;
+        }
+        Map<K, Request<R>> requests = new LinkedHashMap<>();
+        Map<K, Pending> sent = new LinkedHashMap<>();
+        List<CompletableFuture<?>> awaited = new ArrayList<>();
+        for (K subject : subjects) {
+            Request<R> request = requestOf.apply(subject);
+            Pending earlier = late.isEmpty() ? null : late.remove(request);
+            Pending pending = earlier == null ? send(request) : repeatIfDue(request, earlier);
+            requests.put(subject, request);
+            sent.put(subject, pending);
+            if (earlier == null) {
+                awaited.add(pending.answer());
+            } else {
+                isIncomplete = true;
+            }
+        }
+        await(awaited);
+        Answers<K, R> answers = new Answers<>(new LinkedHashMap<>(), new LinkedHashSet<>());
+        sent.forEach((subject, pending) -> {
+            if (pending.answer().isDone()) {
+                collect(subject, pending.answer(), answers);
+            } else {
+                late.put(requests.get(subject), pending);
+                isIncomplete = true;
+            }
+        });
+        outages.beginWait();
+        return answers;
+    }
+
+    private Pending send(Request<?> request) {
+        long now = nanoTime.getAsLong();
+        return new Pending(
+                rosters.submit(request.roster(), request.command()).toCompletableFuture(),
+                now,
+                now + FIRST_REPEAT_NANOS,
+                now);
+    }
+
+    private Pending repeatIfDue(Request<?> request, Pending earlier) {
+        long now = nanoTime.getAsLong();
+        if (earlier.answer().isDone() || now - earlier.repeatAt() < 0) {
+            return new Pending(earlier.answer(), earlier.firstSentAt(), earlier.repeatAt(), now);
+        }
+        return new Pending(send(request).answer(), earlier.firstSentAt(), now + 2 * (now - earlier.firstSentAt()), now);
+    }
+
+    private static void await(List<CompletableFuture<?>> answers) {
+        while (!answers.isEmpty()) {
+            try {
+                // Answers mostly arrive in order, so this thread wakes only once
+                answers.get(answers.size() - 1).get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                // The caller looks at each answer
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+            if (!answers.removeIf(CompletableFuture::isDone)) {
+                return;
+            }
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the answer is that of an equal request
+    private <K, R> void collect(K subject, CompletableFuture<?> done, Answers<K, R> answers) {
+        try {
+            R answer = (R) done.join();
+            if (answer == null) {
+                answers.absent().add(subject);
+            } else {
+                answers.given().put(subject, answer);
+            }
+        } catch (CompletionException e) {
+            isIncomplete = true;
+            failures.handleError(e);
+        }
+    }
+}

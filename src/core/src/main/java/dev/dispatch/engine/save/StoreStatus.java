@@ -1,0 +1,171 @@
+package dev.dispatch.engine.save;
+
+import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import dev.dispatch.engine.roster.SaveLog;
+import dev.dispatch.engine.settings.Terms;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How far this instance's store is behind, and whether it answers. Thread-safe. */
+public final class StoreStatus {
+    /** Shorter troubles are normal, such as a restart of the database, or the time to save a huge batch. */
+    public static final Duration TOLERANCE = Duration.ofSeconds(30);
+
+    private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
+
+    /** The end of a roster's changes at some time. */
+    private record Sample(long end, long at) {}
+
+    /** The changes of a roster after the position {@code saved}. */
+    private record Backlog(long saved, long end, long size) {}
+
+    private final Runnable errors;
+    private Map<Object, Sample> samples = new HashMap<>();
+    private volatile Supplier<@Nullable String> outage = () -> null;
+    private volatile long unsaved;
+    private volatile int rejected;
+    private volatile long unsavedSince = Long.MIN_VALUE;
+    private volatile long keptUpAt = Long.MIN_VALUE;
+    private volatile @Nullable String failure;
+    private volatile long failingSince;
+
+    public StoreStatus(Meters meters) {
+        errors = meters.counter("dispatch.store.errors", "Failed attempts to use the store");
+        meters.gauge(
+                "dispatch.store.unsaved",
+                Terms.of("Changes of workers at this instance that are not in the store yet"),
+                null,
+                this::unsaved);
+        meters.gauge(
+                "dispatch.store.oldest.unsaved",
+                "Age of the oldest change that is not in the store yet",
+                "seconds",
+                () -> oldestUnsaved().toNanos() / 1e9);
+        meters.gauge(
+                "dispatch.store.safe",
+                "0 if the store rejects rows, or has failed or been behind for more than 30 s; else 1",
+                null,
+                () -> isSafe() ? 1 : 0);
+    }
+
+    /**
+     * Whether workers would survive a stop of all instances: false if the store rejects some, or has failed or been behind for more than 30 s.
+     */
+    public boolean isSafe() {
+        return isSafe(System.nanoTime());
+    }
+
+    public boolean isSafe(long now) {
+        boolean behind = isLongAgo(unsavedSince, now) || isLongAgo(keptUpAt, now);
+        return !behind && rejected == 0 && (failure == null || now - failingSince <= TOLERANCE.toNanos());
+    }
+
+    /** Whether the store answers, and has made progress lately. */
+    public boolean isProgressing(long now) {
+        return failure == null && !isLongAgo(keptUpAt, now);
+    }
+
+    private static boolean isLongAgo(long time, long now) {
+        return time != Long.MIN_VALUE && now - time > TOLERANCE.toNanos();
+    }
+
+    /** The number of changes that are not saved yet, with the workers that the store rejects. */
+    public long unsaved() {
+        return unsaved;
+    }
+
+    /** The number of workers that the store rejects, such as because of a constraint. The log has the reasons. */
+    public int rejected() {
+        return rejected;
+    }
+
+    /** The age of the oldest change that is not saved yet, or a little more; zero if there is none. */
+    public Duration oldestUnsaved() {
+        long since = unsavedSince;
+        return since == Long.MIN_VALUE ? Duration.ZERO : Duration.ofNanos(Math.max(0, System.nanoTime() - since));
+    }
+
+    /** Why changes cannot be saved; null if they can. */
+    public @Nullable String failure() {
+        return failure;
+    }
+
+    /** Says why the store of an application is away, and what that means for calls; null while it answers. */
+    public @Nullable String outage() {
+        return outage.get();
+    }
+
+    void watch(OutageDetector detector) {
+        outage = detector::outage;
+    }
+
+    void report(Map<?, UnsavedChanges> rosters, int rejectedRows, long now) {
+        Map<Object, Backlog> behind = new HashMap<>();
+        rosters.forEach((roster, changes) -> {
+            if (changes.waiting() > 0 || changes.incomplete()) {
+                behind.put(
+                        roster,
+                        new Backlog(
+                                changes.incomplete() ? Long.MIN_VALUE : changes.from(),
+                                changes.end(),
+                                changes.waiting()));
+            }
+        });
+        update(behind, rejectedRows, now);
+    }
+
+    void report(Map<?, SaveLog.Summary> rosters, long now) {
+        Map<Object, Backlog> behind = new HashMap<>();
+        rosters.forEach((roster, log) -> {
+            if (log.unsaved() > 0) {
+                behind.put(roster, new Backlog(log.stored().number(), log.end(), log.unsaved()));
+            }
+        });
+        update(
+                behind,
+                rosters.values().stream().mapToInt(SaveLog.Summary::rejected).sum(),
+                now);
+    }
+
+    private synchronized void update(Map<Object, Backlog> behind, int rejectedRows, long now) {
+        Map<Object, Sample> next = new HashMap<>();
+        behind.forEach((roster, backlog) -> {
+            Sample last = samples.get(roster);
+            next.put(roster, last != null && last.end() > backlog.saved() ? last : new Sample(backlog.end(), now));
+        });
+        samples = next;
+        unsaved =
+                rejectedRows + behind.values().stream().mapToLong(Backlog::size).sum();
+        rejected = rejectedRows;
+        unsavedSince = next.values().stream().mapToLong(Sample::at).min().orElse(Long.MIN_VALUE);
+    }
+
+    /** From the first call on, the store is behind unless the next one follows in time: a thread that hangs reports nothing else. */
+    void keptUp(long now) {
+        keptUpAt = now;
+    }
+
+    void succeeded() {
+        if (failure != null) {
+            log.info("The store answers again; saving {} changes", unsaved);
+            failure = null;
+        }
+    }
+
+    public void failed(String reason) {
+        errors.run();
+        if (failure == null) {
+            failingSince = System.nanoTime();
+        }
+        if (!reason.equals(failure)) {
+            log.warn("{}; retrying. Unsaved changes stay in memory", reason);
+        }
+        failure = reason;
+    }
+}

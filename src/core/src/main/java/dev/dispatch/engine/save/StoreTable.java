@@ -1,0 +1,38 @@
+package dev.dispatch.engine.save;
+
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.sql.Database;
+import java.util.Optional;
+import java.util.Set;
+
+/** The table that a {@link StoreLoop} loads and saves. Only that loop calls it. Every method can throw a {@link StoreException}. */
+public interface StoreTable {
+    /** The row of an ended worker counts, and is loaded, for this long. No late command, save or merge needs an older one. */
+    long ENDS_MILLIS = 3_600_000;
+
+    /** A worker with its place in a table. */
+    record Row(RosterId roster, WorkerSnapshot worker) {}
+
+    Database database();
+
+    /** Creates or upgrades the tables, or refuses the store. Called again after each failure. */
+    void open();
+
+    /**
+     * Does periodic work, once a second and after each failure.
+     *
+     * @param loaded the rosters that this instance owns and has loaded
+     * @return those of them to save whole
+     */
+    Set<RosterId> maintain(Set<RosterId> loaded, long now);
+
+    /** Whether this instance, which owns these rosters, creates a deleted file again. Only one instance may. */
+    boolean createsFile(Set<RosterId> own);
+
+    /** How many rows to save at once. */
+    int batchSize();
+
+    /** The latest worker of a name, alive or not. */
+    Optional<WorkerSnapshot> find(RosterId roster, String name);
+}

@@ -1,0 +1,82 @@
+package dev.dispatch.engine.save;
+
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.sql.StoreException;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.springframework.util.ErrorHandler;
+
+/** Saves the rosters of centers. Their truth is in memory, so both sides of a split save, and the later state of a row wins. */
+public final class WriteBehindLoop extends StoreLoop {
+
+    private static final long PAUSE_MILLIS = 400;
+    private static final long PAUSE_IF_AWAITED_MILLIS = 20;
+    private static final long MAX_BACKOFF_MILLIS = 4_000;
+
+    private final StoredRosters stored;
+    private volatile boolean isAwaited;
+    private boolean isRestoringRows;
+
+    public WriteBehindLoop(
+            WriteBehindTable table,
+            StoreStatus status,
+            ErrorHandler failures,
+            InstantSource clock,
+            LongSupplier nanoTime) {
+        super(table, status, failures, clock, nanoTime);
+        this.stored = new StoredRosters(table, rosters, lostRows, clock, this::recordProgress);
+    }
+
+    /** {@code isAwaited} says whether callers wait for the store. */
+    public void serve(Map<String, Rosters> kinds, boolean isAwaited) {
+        this.isAwaited = isAwaited;
+        serve(kinds);
+    }
+
+    @Override
+    long loadAndSave(boolean isLast) {
+        long start = nanoTime.getAsLong();
+        Set<RosterId> own = rosters.own();
+        Map<RosterId, UnsavedChanges> unsaved = stored.findUnsaved(own, 0);
+        status.report(unsaved, stored.retain(unsaved.keySet()), start);
+        if (isCheckDue()) {
+            Repairs repairs = check(own, unsaved.keySet());
+            stored.stale.addAll(repairs.rosters());
+            isRestoringRows |= repairs.areLost();
+        }
+        Set<RosterId> missing = new HashSet<>(own);
+        missing.removeAll(unsaved.keySet());
+        if (!isLast && !missing.isEmpty()) {
+            missing.retainAll(rosters.own());
+            stored.load(missing, this::isStopping);
+        }
+        stored.retryRejected(isLast);
+        boolean hasMore = stored.saveNext(unsaved, this::isCheckDue);
+        isRestoringRows &= !stored.stale.isEmpty();
+        status.succeeded();
+        recordProgress();
+        if (hasMore) {
+            return 0;
+        }
+        if (isLast) {
+            return DONE;
+        }
+        return isAwaited ? PAUSE_IF_AWAITED_MILLIS : PAUSE_MILLIS;
+    }
+
+    @Override
+    long backOff(StoreException failure, long last) {
+        return Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * last));
+    }
+
+    /** A cold start replays turns. */
+    @Override
+    boolean mayStopUnsaved() {
+        return status.unsaved() == 0 && !isRestoringRows;
+    }
+}

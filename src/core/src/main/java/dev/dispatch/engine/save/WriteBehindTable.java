@@ -1,0 +1,29 @@
+package dev.dispatch.engine.save;
+
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+
+/** The table of a {@link WriteBehindLoop}. A cold start replays turns, and a late or repeated save is harmless. */
+public interface WriteBehindTable extends StoreTable {
+
+    /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
+    long POSITIONS_PER_MILLI = 1_000;
+
+    /** Builds rosters, and passes them on in any portions and threads. The receiver returns how many workers it has restored. */
+    void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver);
+
+    /** See {@link Database#save}. */
+    Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers);
+
+    /**
+     * Ends the workers that live in the store, but not in the cluster. Those that enlisted at or after {@code now} go on.
+     *
+     * @param living the names of the workers that live in the cluster, and when they enlisted
+     */
+    void endMissing(RosterId roster, Map<String, Long> living, long now);
+}

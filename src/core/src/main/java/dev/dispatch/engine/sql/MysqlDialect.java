@@ -1,0 +1,191 @@
+package dev.dispatch.engine.sql;
+
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLDataException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** MySQL 8.0.19 and later, by its own driver or that of MariaDB. */
+public class MysqlDialect extends Dialect {
+    /** Of one statement, unless a single row is larger. With {@link #VALUE_BYTES}, it stays below the limit of 65,535 parameters. */
+    private static final int STATEMENT_BYTES = 1 << 20;
+
+    /** Enough for a number, or for the quotes of a text, with a separator. */
+    private static final int VALUE_BYTES = 24;
+
+    /** Rows of this size fit into any usable {@code max_allowed_packet}, so their save does not ask for it. */
+    private static final int SMALL_BYTES = 1 << 16;
+
+    private static final List<String> TIMEOUTS =
+            List.of("wait_timeout", "innodb_lock_wait_timeout", "lock_wait_timeout");
+    private static final String KEEP_TIMEOUTS = "SET " + Upsert.join(TIMEOUTS, "@dispatch_%1$s = @@%1$s", ", ");
+    private static final String RESTORE_TIMEOUTS = "SET " + Upsert.join(TIMEOUTS, "%1$s = @dispatch_%1$s", ", ");
+
+    MysqlDialect(String name) {
+        super(name);
+    }
+
+    @Override
+    void beginWrite(JdbcTemplate jdbc, Duration silence) {
+        begin(jdbc, silence.isZero() ? "" : ", wait_timeout = " + silence.toSeconds());
+    }
+
+    @Override
+    void beginSave(Pipeline pipeline) {
+        long lockWait = SAVE_LOCK_WAIT.toSeconds();
+        begin(
+                pipeline.jdbc(),
+                ", wait_timeout = " + SAVE_SILENCE.toSeconds() + ", innodb_lock_wait_timeout = " + lockWait
+                        + ", lock_wait_timeout = " + lockWait);
+    }
+
+    /** At the default level, locks on gaps would hold up the inserts of other instances and of the application. */
+    private static void begin(JdbcTemplate jdbc, String timeouts) {
+        jdbc.execute(KEEP_TIMEOUTS + timeouts);
+        jdbc.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+        jdbc.execute("START TRANSACTION");
+    }
+
+    @Override
+    void endWrite(JdbcTemplate jdbc) {
+        jdbc.execute(RESTORE_TIMEOUTS);
+    }
+
+    @Override
+    public String now() {
+        return "(TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000)";
+    }
+
+    @Override
+    public void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
+        pipeline.add(SELECT_EPOCH + " LOCK IN SHARE MODE", List.of(cluster), epoch);
+    }
+
+    @Override
+    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+        return jdbc.queryForList(
+                "SELECT table_name FROM information_schema.tables WHERE table_schema = ?", String.class, schema);
+    }
+
+    @Override
+    List<String> searchPath(JdbcTemplate jdbc) {
+        return jdbc.queryForList("SELECT database() FROM DUAL WHERE database() IS NOT NULL", String.class);
+    }
+
+    @Override
+    String quote(String identifier) {
+        return '`' + identifier.replace("`", "``") + '`';
+    }
+
+    /** A comparison of rows is no range to MySQL. With {@code kind = :kind} for all, MariaDB reads each page from the kind's first row. */
+    @Override
+    public String afterKey() {
+        return "(kind > :kind OR kind = :kind AND (roster > :roster OR roster = :roster AND name > :name))";
+    }
+
+    /** Leaves out the rows of other transactions, so that it cannot deadlock. */
+    @Override
+    public String delete(Upsert table, String condition, int rows) {
+        return """
+                DELETE target FROM (SELECT %2$s FROM %1$s WHERE %3$s LIMIT %4$s FOR UPDATE SKIP LOCKED) AS chosen \
+                STRAIGHT_JOIN %1$s AS target USING (%2$s)""".formatted(table.table(), table.key(), condition, rows);
+    }
+
+    /** By statements of many rows, as the drivers may send a batch row by row. */
+    @Override
+    public void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        JdbcTemplate jdbc = pipeline.jdbc();
+        String start = "INSERT INTO " + table.table() + " (" + table.columns() + ") VALUES ";
+        String end = table.cached(this, List.of(), () -> onDuplicateKey(table.assignments()));
+        String values = "(" + table.parameters() + ")";
+        long[] sizes = rows.stream().mapToLong(MysqlDialect::bytes).toArray();
+        // A larger statement would end the connection
+        long packet = Arrays.stream(sizes).sum() <= SMALL_BYTES
+                ? STATEMENT_BYTES
+                : Objects.requireNonNull(jdbc.queryForObject("SELECT @@max_allowed_packet", Long.class));
+        long room = packet - start.length() - end.length();
+        for (int from = 0, to = 0; from < rows.size(); from = to) {
+            long size = sizes[to++];
+            if (size > room) {
+                String reason = "its row of %s bytes does not fit into max_allowed_packet=%s".formatted(size, packet);
+                throw new DataIntegrityViolationException(reason, new SQLDataException(reason, "22001"));
+            }
+            while (to < rows.size() && size + sizes[to] <= Math.min(room, STATEMENT_BYTES)) {
+                size += sizes[to++];
+            }
+            List<?> all =
+                    rows.subList(from, to).stream().flatMap(Arrays::stream).toList();
+            pipeline.add(start + String.join(",", Collections.nCopies(to - from, values)) + end, all, count -> {});
+        }
+    }
+
+    /** Ends an insert with assignments that call the new row {@code excluded}. */
+    String onDuplicateKey(String assignments) {
+        return " AS excluded ON DUPLICATE KEY UPDATE " + assignments;
+    }
+
+    /** The most that a row takes in a statement, in UTF-8 and with escapes. */
+    private static long bytes(@Nullable Object[] row) {
+        long bytes = (long) VALUE_BYTES * row.length;
+        for (Object value : row) {
+            if (value instanceof String text) {
+                bytes += text.getBytes(StandardCharsets.UTF_8).length
+                        + text.chars()
+                                .filter(each -> each < ' ' || each == '"' || each == '\'' || each == '\\')
+                                .count();
+            }
+        }
+        return bytes;
+    }
+
+    @Override
+    Optional<String> inexactness(JdbcTemplate jdbc) {
+        String emoji = Character.toString(0x1F9B8);
+        return emoji.equals(jdbc.queryForObject("SELECT CONVERT(? USING utf8mb4)", String.class, emoji))
+                ? Optional.empty()
+                : Optional.of("has connections whose character set lacks characters of names; connect with utf8mb4");
+    }
+
+    /** A wrong value, a constraint or a trigger. The codes are those with other states: a wrong character, a signal, a check. */
+    @Override
+    public boolean rejectsRow(SQLException failure) {
+        return String.valueOf(failure.getSQLState()).matches("2[23].*")
+                || Set.of(1366, 1644, 3819).contains(failure.getErrorCode());
+    }
+
+    @Override
+    @Nullable
+    public String remedy(SQLException failure) {
+        return switch (failure.getErrorCode()) {
+            case 1044, 1142, 1143 -> DENIED;
+            case 1046 -> "%s has no schema (%s); name one in its URL";
+            case 1021, 1114 -> DISK_FULL;
+            case 1064, 1273 ->
+                "%s does not understand a statement (%s); Dispatch needs MySQL 8.0.19 or MariaDB 10.6, or later";
+            default -> null;
+        };
+    }
+
+    /** MariaDB 10.6 and later. Its scripts name another collation than those of MySQL. */
+    static final class Mariadb extends MysqlDialect {
+        Mariadb() {
+            super("mariadb");
+        }
+
+        /** MariaDB has no alias for the new row, and MySQL has deprecated this function. */
+        @Override
+        String onDuplicateKey(String assignments) {
+            return " ON DUPLICATE KEY UPDATE " + assignments.replaceAll("excluded\\.(\\w+)", "VALUES($1)");
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package dev.dispatch.engine.sql;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** PostgreSQL, also behind a pooler that gives each transaction another session. */
+public final class PostgresqlDialect extends Dialect {
+    /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
+    private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED";
+
+    private static final String LIMIT_SILENCE = "SET LOCAL idle_in_transaction_session_timeout = ";
+    private static final String LOCK_TIMEOUT = "55P03";
+
+    /** Ends the sessions of this user that have changed marks of this store, and wait for the rest of a statement. */
+    private static final String END_STALLED = """
+            SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = current_user \
+            AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - ? * interval '1 second' \
+            AND pid IN (SELECT pid FROM pg_locks WHERE relation = ?::regclass AND mode = 'RowExclusiveLock')""";
+
+    PostgresqlDialect() {
+        super("postgresql");
+    }
+
+    @Override
+    void beginWrite(JdbcTemplate jdbc, Duration silence) {
+        jdbc.execute(silence.isZero() ? BEGIN : BEGIN + "; " + LIMIT_SILENCE + silence.toMillis());
+    }
+
+    @Override
+    void beginSave(Pipeline pipeline) {
+        pipeline.add(BEGIN);
+        pipeline.add(LIMIT_SILENCE + SAVE_SILENCE.toMillis());
+        pipeline.add("SET LOCAL lock_timeout = " + SAVE_LOCK_WAIT.toMillis());
+    }
+
+    @Override
+    public String now() {
+        return "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
+    }
+
+    /** Not by {@code FOR SHARE}: that lock overtakes a waiting update, so overlapping saves would starve a change of the member list. */
+    @Override
+    public void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
+        pipeline.add("LOCK TABLE dispatch_cluster IN SHARE MODE");
+        pipeline.add(PostgresqlStatements.onPrimary(SELECT_EPOCH), List.of(cluster), epoch);
+    }
+
+    /** A session that has received only a part of a statement is not idle, and no timeout of the server ends it. */
+    @Override
+    public void endStalledSaves(Database store, SQLException failure) {
+        if (LOCK_TIMEOUT.equals(failure.getSQLState())) {
+            String marks = store.qualify(" dispatch_marks").strip();
+            var unused = store.query(jdbc -> jdbc.queryForList(END_STALLED, SAVE_SILENCE.toSeconds(), marks));
+        }
+    }
+
+    @Override
+    Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
+        return () -> jdbc.execute("SET CONSTRAINTS ALL IMMEDIATE");
+    }
+
+    @Override
+    List<String> tables(JdbcTemplate jdbc, @Nullable String schema) {
+        return jdbc.queryForList("SELECT tablename FROM pg_tables WHERE schemaname = ?", String.class, schema);
+    }
+
+    @Override
+    List<String> searchPath(JdbcTemplate jdbc) {
+        return jdbc.queryForList("SELECT unnest(current_schemas(false))", String.class);
+    }
+
+    @Override
+    List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
+        return jdbc.queryForList(
+                "SELECT schemaname FROM pg_tables WHERE tablename IN (%s) GROUP BY 1 HAVING count(*) = %s ORDER BY 1"
+                        .formatted(Upsert.join(tables, "'%s'", ", "), tables.size()),
+                String.class);
+    }
+
+    /**
+     * With any other condition, or with statistics that call the kind rare, PostgreSQL may sort all remaining rows for each page. The subquery
+     * hides the kind from these statistics.
+     */
+    @Override
+    public String afterKey() {
+        return "(kind, roster, name) > ((SELECT :kind), :roster, :name)";
+    }
+
+    /** Leaves out the rows of other transactions, so that it cannot deadlock. */
+    @Override
+    public String delete(Upsert table, String condition, int rows) {
+        return "DELETE FROM %1$s WHERE (%2$s) IN (SELECT %2$s FROM %1$s WHERE %3$s LIMIT %4$s FOR UPDATE SKIP LOCKED)"
+                .formatted(table.table(), table.key(), condition, rows);
+    }
+
+    /** By one statement with an array for each column, which is faster than a batch. */
+    @Override
+    public void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        List<String> types = types(table, rows, "text", "int8");
+        String sql = table.cached(
+                this, types, () -> table.onConflict("SELECT * FROM unnest", Upsert.join(types, "?::%s[]", ", ")));
+        pipeline.add(sql, arrays(types, rows), count -> {});
+    }
+
+    /** An array for each column. */
+    public static List<Pipeline.ArrayValue> arrays(List<String> types, List<@Nullable Object[]> rows) {
+        List<Pipeline.ArrayValue> arrays = new ArrayList<>();
+        for (int column = 0; column < types.size(); column++) {
+            List<@Nullable Object> values = new ArrayList<>(rows.size());
+            for (@Nullable Object[] row : rows) {
+                values.add(row[column]);
+            }
+            arrays.add(new Pipeline.ArrayValue(types.get(column), values));
+        }
+        return arrays;
+    }
+
+    @Override
+    Optional<String> historyTimestamp() {
+        return Optional.of("TIMESTAMP DEFAULT now()");
+    }
+
+    /** The key is "Dispatch" in ASCII. */
+    @Override
+    void lockSchema(JdbcTemplate jdbc) {
+        jdbc.execute("SELECT pg_advisory_xact_lock(" + 0x4469737061746368L + ")");
+    }
+
+    /** A database with SQL_ASCII keeps all bytes as they are. */
+    @Override
+    Optional<String> inexactness(JdbcTemplate jdbc) {
+        return Optional.ofNullable(jdbc.queryForObject("SHOW server_encoding", String.class))
+                .filter(encoding -> !Set.of("UTF8", "SQL_ASCII").contains(encoding))
+                .map(
+                        "has the encoding %s, which lacks characters of names; create the database with ENCODING 'UTF8'"
+                                ::formatted);
+    }
+
+    /** By the classes of SQLState that are about something else, because a trigger can raise any other. */
+    @Override
+    public boolean rejectsRow(SQLException failure) {
+        String state = failure.getSQLState();
+        return state != null && !state.matches("(08|0A|25|26|28|3D|40|53|55|57|58|XX).*");
+    }
+
+    @Override
+    @Nullable
+    public String remedy(SQLException failure) {
+        return switch (String.valueOf(failure.getSQLState())) {
+            case "28000", "28P01" ->
+                "%s refuses the login (%s); check dispatch.store.username and dispatch.store.password";
+            case "3D000" -> "%s does not exist; create the database";
+            case "42501", "3F000" -> DENIED;
+            case "22023" -> "%s refuses a parameter (%s); check dispatch.store.url";
+            case "53100" -> DISK_FULL;
+            default ->
+                LoginRefusal.in(failure).isPresent()
+                        ? "%s refuses the login (%s); check dispatch.store.url, dispatch.store.username and dispatch.store.password"
+                        : null;
+        };
+    }
+}

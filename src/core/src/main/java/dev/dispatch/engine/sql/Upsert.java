@@ -1,0 +1,91 @@
+package dev.dispatch.engine.sql;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that inserts or replaces rows. Thread-safe. */
+public final class Upsert {
+    private final String table;
+    private final String columns;
+    private final List<String> names;
+    private final int keys;
+    private final String where;
+    private final Map<List<?>, String> statements = new ConcurrentHashMap<>();
+
+    /** Always replaces a row. */
+    public Upsert(String table, String columns, int keys) {
+        this(table, columns, keys, null);
+    }
+
+    /**
+     * Replaces a row on a condition, which only PostgreSQL and SQLite support.
+     *
+     * @param columns separated by a comma and a space
+     * @param keys how many of the first columns are the primary key
+     * @param condition when a state replaces the row {@code old} of the same worker; a later worker of that name always does
+     */
+    public Upsert(String table, String columns, int keys, @Nullable String condition) {
+        this.table = table;
+        this.columns = columns;
+        this.names = List.of(columns.split(", "));
+        this.keys = keys;
+        this.where = condition == null
+                ? ""
+                : " WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at AND "
+                        + condition;
+    }
+
+    /** Begins a query for all columns. */
+    public String select() {
+        return "SELECT " + columns + " FROM " + table + " ";
+    }
+
+    String table() {
+        return table;
+    }
+
+    String columns() {
+        return columns;
+    }
+
+    public List<String> names() {
+        return names;
+    }
+
+    List<String> keyNames() {
+        return names.subList(0, keys);
+    }
+
+    String key() {
+        return String.join(", ", keyNames());
+    }
+
+    /** Assigns the columns outside the key from the row {@code excluded}. */
+    String assignments() {
+        return join(names.subList(keys, names.size()), "%1$s = excluded.%1$s", ", ");
+    }
+
+    /** The statement of PostgreSQL and SQLite, for the rows that {@code source} makes of a parameter for each column. */
+    String onConflict(String source, String parameters) {
+        return "INSERT INTO %s AS old (%s) %s (%s) ON CONFLICT (%s) DO UPDATE SET %s%s"
+                .formatted(table, columns, source, parameters, key(), assignments(), where);
+    }
+
+    /** A parameter for each column. */
+    String parameters() {
+        return "?" + ",?".repeat(names.size() - 1);
+    }
+
+    /** Builds the SQL of a dialect once for each combination of parameter types. */
+    String cached(Dialect dialect, List<String> types, Supplier<String> sql) {
+        return statements.computeIfAbsent(List.of(dialect, types), key -> sql.get());
+    }
+
+    static String join(List<String> words, String format, String separator) {
+        return words.stream().map(format::formatted).collect(Collectors.joining(separator));
+    }
+}

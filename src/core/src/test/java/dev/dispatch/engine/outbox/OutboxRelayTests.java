@@ -1,0 +1,72 @@
+package dev.dispatch.engine.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.registry.protocol.ApplyOutbox;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.save.RosterRequests;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OutboxRelayTests {
+    private static final RosterId ROSTER = new RosterId("mails", 0);
+
+    private boolean isWritable = true;
+
+    @ParameterizedTest
+    @CsvSource({"true, 3", "false, 1"})
+    void restOfAPageWaitsIfTheGateClosesAfterItsFirstRow(boolean staysWritable, int applied) {
+        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+        Mark stored = Objects.requireNonNull(roster.checkpoint()).to();
+        roster.compare(Mark.NONE, stored, 0);
+        RosterRequests requests = mock();
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        when(requests.submit(any(), any())).then(call -> {
+            isWritable = staysWritable;
+            Function<RosterId, ApplyOutbox> command = call.getArgument(1);
+            return call.<Set<RosterId>>getArgument(0).isEmpty()
+                    ? Map.of()
+                    : Map.of(ROSTER, command.apply(ROSTER).run(roster));
+        });
+        OutboxRelay.Kind kind = mock();
+        when(kind.isWritable()).then(call -> isWritable);
+        Result worker = Result.ofNew("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
+        List<Outbox.Committed> page = IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> new Outbox.Committed(ROSTER, new Receipt("Ada", id, 0), "ENLIST", worker, 1, id < 3))
+                .toList();
+
+        new OutboxRelay((rosters, after, ofMany) -> page, Map.of(ROSTER.kind(), kind), InstantSource.system())
+                .apply(Map.of(ROSTER, stored), requests);
+
+        assertThat(Objects.requireNonNull(roster.checkpoint()).receipts()).hasSize(applied);
+    }
+
+    @Test
+    void cursorPassesWaitingRowsAndReturnsAfterAsManyOthers() {
+        OutboxCursor cursor = new OutboxCursor();
+
+        cursor.advance(500, 0, 500);
+        cursor.advance(1_000, 0, 500);
+        cursor.advance(1_500, 500, 0);
+        assertThat(cursor.after()).isEqualTo(1_500);
+
+        cursor.advance(2_000, 500, 0);
+        assertThat(cursor.after()).isEqualTo(OutboxCursor.START);
+    }
+}

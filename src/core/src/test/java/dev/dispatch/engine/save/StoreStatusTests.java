@@ -1,0 +1,41 @@
+package dev.dispatch.engine.save;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class StoreStatusTests {
+
+    private final StoreStatus status = new StoreStatus(Meters.NONE);
+
+    private boolean isSafeAfter(Duration time) {
+        return status.isSafe(System.nanoTime() + time.toNanos());
+    }
+
+    @Test
+    void workersAreAtRiskWhenTheStoreFailsForLong() {
+        status.failed("down");
+        status.failed("still down");
+        assertThat(isSafeAfter(Duration.ofSeconds(20))).isTrue();
+        assertThat(isSafeAfter(Duration.ofSeconds(31))).isFalse();
+
+        status.succeeded();
+        assertThat(isSafeAfter(Duration.ofHours(1))).isTrue();
+    }
+
+    @Test
+    void workersAreAtRiskWhenTheStoreIsFarBehind() {
+
+        status.report(Map.of(0, new UnsavedChanges(0, 0, 1, false, false, List.of())), 0, System.nanoTime());
+        assertThat(isSafeAfter(Duration.ofSeconds(20))).isTrue();
+        assertThat(isSafeAfter(Duration.ofSeconds(31))).isFalse();
+
+        status.report(Map.of(0, new UnsavedChanges(1, 1, 1, false, false, List.of())), 0, System.nanoTime());
+        assertThat(isSafeAfter(Duration.ofHours(1))).isTrue();
+    }
+}
