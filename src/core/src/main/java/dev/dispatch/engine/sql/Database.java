@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -305,6 +306,20 @@ public abstract class Database {
         } catch (StoreException e) {
             log.warn("{} keeps rows that ended long ago ({}); retrying later", place, rejection(e));
             return 0;
+        }
+    }
+
+    /** See {@link Connections#maintain}. Does nothing if the connections are borrowed from the application. */
+    public void maintainConnections(BooleanSupplier mayCreateFile, Runnable onFileReplaced) {
+        if (dataSource instanceof Connections own) {
+            own.maintain(mayCreateFile, onFileReplaced);
+        }
+    }
+
+    /** Closes the store's own connections. A pool of the application stays open. */
+    public void disconnect() {
+        if (dataSource instanceof Connections own) {
+            own.close();
         }
     }
 
