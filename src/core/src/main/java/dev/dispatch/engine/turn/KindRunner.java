@@ -1,7 +1,6 @@
 package dev.dispatch.engine.turn;
 
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.map.IMap;
 import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.call.RelayedKind;
 import dev.dispatch.engine.cluster.Instances;
@@ -20,7 +19,6 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.WorkerPager;
 import dev.dispatch.engine.registry.protocol.Committer;
-import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -35,43 +33,22 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.TaskScheduler;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
-import org.springframework.util.ErrorHandler;
 
 /** Runs the workers of one kind at this instance, from its start to its stop. Thread-safe. */
 public final class KindRunner<S> {
     /** The beginning of the name of each map of rosters, before that of its kind. */
     public static final String MAPS = "workers.";
 
-    /** The map of the last slot of each kind with a rate; see {@link RateLimit}. */
-    public static final String RATES = "rates";
+    /** The map of the last slot of each kind with a rate. */
+    public static final String RATES = TurnRunner.RATES;
 
     /** The map of the stack traces of all kinds; see {@link StackTraces}. */
     public static final String STACK_TRACES = "stack-traces";
 
-    private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(2);
-    private static final int IDLE_SECONDS = 30;
-    private static final int JAVA_WITH_VIRTUAL_THREADS = 21;
-
-    private static final Logger log = LoggerFactory.getLogger(Workers.class);
-
-    private record Started(
-            RosterClient client,
-            WorkerPager pager,
-            TurnLoop<?> loop,
-            KindMetrics metrics,
-            OutboxRelay.Kind relayed,
-            IMap<String, String> stackTraces) {}
+    private record Started(RosterClient client, WorkerPager pager, TurnRunner<?> loop, OutboxRelay.Kind relayed) {}
 
     private final WorkerKind<S> kind;
     private final InstantSource clock;
@@ -113,22 +90,7 @@ public final class KindRunner<S> {
 
     /** Null if the stack trace of this cause is no longer kept, or its instance does not answer within a second. */
     public @Nullable String stackTrace(long cause) {
-        return Objects.requireNonNull(started)
-                .stackTraces()
-                .getAsync(stackTraceKey(FailureGroup.place(cause)))
-                .toCompletableFuture()
-                .thenApply(Optional::ofNullable)
-                .orTimeout(1, TimeUnit.SECONDS)
-                .exceptionally(failure -> {
-                    log.debug("A stack trace is out of reach", failure);
-                    return Optional.empty();
-                })
-                .join()
-                .orElse(null);
-    }
-
-    private String stackTraceKey(int fingerprint) {
-        return kind.name() + "/" + fingerprint;
+        return kind.observer().stackTraces().find(FailureGroup.place(cause));
     }
 
     /** {@code filter} is null for all workers. */
@@ -174,66 +136,19 @@ public final class KindRunner<S> {
             List<PoolGate> gates,
             InstantSource clusterClock,
             TaskFailures failures) {
-        if (kind.settings().awaitStore() && store.isEmpty()) {
-            throw new StartRefusedException(
-                    "dispatch.workers.%s.await-store=true: needs a store; set dispatch.store.type"
-                            .formatted(kind.name()));
-        }
-
-        KindMetrics metrics = new KindMetrics(failures.meters(), kind, () -> countOwn(client.rosters()));
-        Executor threads = threads(kind);
-        ErrorHandler handler = failures.of("workers-" + kind.name());
-        double perSecond = kind.settings().rate();
-        RateLimit<RunningTurn<?>> rate = Double.isInfinite(perSecond)
-                ? null
-                : new RateLimit<>(kind.name(), perSecond, member.getMap(RATES), clusterClock, threads, handler);
         Committer committer = store.map(WorkerStore::committer).orElse(null);
-        TurnLoop<S> loop =
-                new TurnLoop<>(kind, client, cluster, committer, clock, threads, gates, rate, metrics, handler);
-        cluster.subscribe(loop::noticeChange);
-        IMap<String, String> stackTraces = member.getMap(STACK_TRACES);
-        kind.observer().stackTraces.sendTo((fingerprint, text) -> {
-            var unused = stackTraces.setAsync(stackTraceKey(fingerprint), text);
-        });
+        TurnRunner<S> loop = new TurnRunner<>(
+                kind, client, new TurnRunner.Context(member, cluster, committer, gates, clock, clusterClock, failures));
+        kind.observer().stackTraces().shareIn(member.getMap(STACK_TRACES));
         started = new Started(
                 client,
                 new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS),
                 loop,
-                metrics,
-                new RelayedKind<>(workers, client),
-                stackTraces);
+                new RelayedKind<>(workers, client));
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.use(new OutboxWriter(outbox, client.rosters())));
         rosters.open(store.map(opened -> opened.calls(kind.name(), client)).orElse(client), heap, cluster::isSuspended);
         loop.start();
-    }
-
-    private static WorkerRoster.Count countOwn(Rosters rosters) {
-        return rosters
-                .submit(rosters.own(), new WorkerCommand.CountWorkers())
-                .toCompletableFuture()
-                .orTimeout(1, TimeUnit.SECONDS)
-                .join()
-                .values()
-                .stream()
-                .reduce(WorkerRoster.Count.NONE, WorkerRoster.Count::plus);
-    }
-
-    private static Executor threads(WorkerKind<?> kind) {
-        String prefix = kind.name() + "-";
-        if (kind.settings().virtualThreads()) {
-            if (Runtime.version().feature() < JAVA_WITH_VIRTUAL_THREADS) {
-                throw new StartRefusedException("dispatch.workers.%s.virtual-threads=true: needs Java %d or newer"
-                        .formatted(kind.name(), JAVA_WITH_VIRTUAL_THREADS));
-            }
-            SimpleAsyncTaskExecutor virtual = new SimpleAsyncTaskExecutor(prefix);
-            virtual.setVirtualThreads(true);
-            return virtual;
-        }
-        CustomizableThreadFactory factory = new CustomizableThreadFactory(prefix);
-        factory.setDaemon(true); // a turn that ignores its interrupt must not keep the process
-        return new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
     /**
@@ -242,43 +157,36 @@ public final class KindRunner<S> {
      * @param processes of the instances that have this kind, the youngest last
      */
     public void takeTurns(TaskScheduler background, Supplier<List<UUID>> processes) {
-        Started running = Objects.requireNonNull(started);
-        running.loop().takeTurns();
-        RosterClient client = running.client();
-        ScheduleReview<S> review = new ScheduleReview<>(kind, rosters, clock);
-        var unused = background.scheduleWithFixedDelay(
-                () -> review.run(client.keys(), client.instances().process(), processes.get()), REVIEW_INTERVAL);
+        Objects.requireNonNull(started).loop().takeTurns(rosters, background, processes);
     }
 
-    /** See {@link KindMetrics#lateness}; zero before the start. */
+    /** See {@link TurnRunner#lateness}; zero before the start. */
     public Duration lateness() {
-        return Optional.ofNullable(started)
-                .map(each -> each.metrics().lateness())
-                .orElse(Duration.ZERO);
+        return Optional.ofNullable(started).map(each -> each.loop().lateness()).orElse(Duration.ZERO);
     }
 
     /** Takes no more turns. Results are still delivered. */
     public void endTurns() {
-        loop().ifPresent(TurnLoop::endTurns);
+        loop().ifPresent(TurnRunner::endTurns);
     }
 
     /** Takes back {@link #endTurns}. */
     public void resumeTurns() {
-        loop().ifPresent(TurnLoop::resumeTurns);
+        loop().ifPresent(TurnRunner::resumeTurns);
     }
 
     public void interruptTurns() {
-        loop().ifPresent(TurnLoop::interruptTurns);
+        loop().ifPresent(TurnRunner::interruptTurns);
     }
 
     /** Whether, after {@link #endTurns}, all turns have ended, and their rosters know it. */
     public boolean haveTurnsEnded() {
-        return loop().map(TurnLoop::haveTurnsEnded).orElse(true);
+        return loop().map(TurnRunner::haveTurnsEnded).orElse(true);
     }
 
     /** Whether this instance has no rosters, and has delivered the results of all its turns. */
     public boolean isIdle() {
-        return loop().map(TurnLoop::isIdle).orElse(true);
+        return loop().map(TurnRunner::isIdle).orElse(true);
     }
 
     /** Refuses all further calls, with this message. */
@@ -289,10 +197,10 @@ public final class KindRunner<S> {
     /** After {@link #refuse}, waits for the changes that are under way, and ends the thread of this kind. */
     public void stop() {
         rosters.close();
-        loop().ifPresent(TurnLoop::stop);
+        loop().ifPresent(TurnRunner::stop);
     }
 
-    private Optional<TurnLoop<?>> loop() {
+    private Optional<TurnRunner<?>> loop() {
         return Optional.ofNullable(started).map(Started::loop);
     }
 }

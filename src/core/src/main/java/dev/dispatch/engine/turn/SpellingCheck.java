@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
  * Refuses a start that would spell the fields of a kind in another way than its workers have them, such as with another naming strategy. It
  * looks at a sample. A state that it misses is refused when it is read.
  */
-final class SpellingCheck {
+public final class SpellingCheck {
     private SpellingCheck() {}
 
     /** Asks the other instances, or else the store. */
-    static void run(WorkerKind<?> kind, Rosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
+    public static void run(WorkerKind<?> kind, Rosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
         List<byte[]> states = hasOthers ? sample(rosters) : List.of();
         if (states.isEmpty() && store.isPresent()) {
             states = store.get().sample(kind.name());

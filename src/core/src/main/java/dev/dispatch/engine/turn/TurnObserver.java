@@ -23,7 +23,7 @@ public final class TurnObserver {
     private final Supplier<ObservationRegistry> registry;
     private final Traces traces;
     private final FailureLog failures;
-    final StackTraces stackTraces = new StackTraces();
+    private final StackTraces stackTraces;
 
     /** Asks for the registry only in a turn: its handlers may need the workers. */
     public TurnObserver(String kind, Supplier<ObservationRegistry> registry, Traces traces) {
@@ -32,6 +32,11 @@ public final class TurnObserver {
         this.registry = registry;
         this.traces = traces;
         this.failures = new FailureLog(kind, System::nanoTime);
+        this.stackTraces = new StackTraces(kind);
+    }
+
+    public StackTraces stackTraces() {
+        return stackTraces;
     }
 
     Traces traces() {

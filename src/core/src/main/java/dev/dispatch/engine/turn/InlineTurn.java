@@ -1,0 +1,35 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.observation.Causes;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * An attempt that has run in the calling thread, without a {@link TurnLoop}. The test kit takes its turns in this way.
+ *
+ * @param thrown what the attempt has thrown, followed by its causes; empty if the attempt has succeeded
+ */
+public record InlineTurn(Result result, List<Throwable> thrown) {
+    /**
+     * Runs one attempt of each worker, in order.
+     *
+     * @param due the workers that an exchange has handed out
+     * @param withdrawn the tokens of attempts that must not begin; an earlier turn may add to this set
+     */
+    public static <S> List<InlineTurn> runAll(
+            WorkerKind<S> kind, List<WorkerSnapshot> due, Set<Long> withdrawn, InstantSource clock) {
+        List<InlineTurn> ended = new ArrayList<>();
+        for (WorkerSnapshot worker : due) {
+            RunningTurn<S> turn = new RunningTurn<>(kind, 0, worker, withdrawn, clock);
+            if (turn.run()) {
+                Causes causes = turn.failedWith();
+                ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));
+            }
+        }
+        return ended;
+    }
+}
