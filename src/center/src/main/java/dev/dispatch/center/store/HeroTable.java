@@ -288,4 +288,8 @@ class HeroTable implements WriteBehindTable {
     public void endMissing(RosterId roster, Map<String, Long> living, long now) {
         database.endMissing(roster.key(), living, now, now);
     }
+
+    public boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+        return database.replaces(old, next);
+    }
 }

@@ -13,6 +13,7 @@ import dev.dispatch.engine.roster.WorkerLookup;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.save.Relay;
 import dev.dispatch.engine.save.RosterRequests;
 import dev.dispatch.engine.sql.Database;
 import java.time.InstantSource;
@@ -37,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * Applies the rows of the outbox to the rosters of this instance, for each name in the order of their ids. Ids are not in the order of
  * commits, so it keeps returning to the beginning; a save deletes the rows. A {@link CommitLoop} calls it. Not thread-safe.
  */
-public final class OutboxRelay {
+public final class OutboxRelay implements Relay {
 
     public static final int PAGE = 500;
 
@@ -99,6 +100,7 @@ public final class OutboxRelay {
     }
 
     /** Whether to look for rows although no commit has asked for it. */
+    @Override
     public boolean isDue() {
         return hasRest || Math.abs(clock.millis() - polledAt) >= POLL_MILLIS;
     }
@@ -108,6 +110,7 @@ public final class OutboxRelay {
      *
      * @param loaded the stored marks of the rosters of this instance
      */
+    @Override
     public long apply(Map<RosterId, Mark> loaded, RosterRequests requests) {
         polledAt = clock.millis();
         hasRest = true;
