@@ -55,7 +55,7 @@ class CenterHealthIndicator extends AbstractHealthIndicator {
         LocalInstance self = centers.instances().self();
         List<Center> all = centers.all();
         boolean active = all.stream().anyMatch(center -> center.self() && center.state() != Instance.State.LEAVING);
-        boolean enough = centers.instances().areEnough();
+        boolean enough = centers.instances().gate().hasEnoughInstances();
         boolean reachable = self.hasAddress();
         boolean loaded = rosters.wereLoaded();
         boolean rebalanced = active && backups.wereBackupsSafe();

@@ -4,13 +4,14 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.cluster.FreezeDetector;
+import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.LifecyclePhase;
 import dev.dispatch.engine.settings.DispatchProperties;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
@@ -21,6 +22,7 @@ import org.springframework.stereotype.Component;
 @Component
 class PatrolLifecycle implements SmartLifecycle {
     private final HazelcastInstance hazelcast;
+    private final InstanceGate gate;
     private final PatrolLoop loop;
     private final PlannedTerminations terminations;
     private final TaskFailures failures;
@@ -32,12 +34,14 @@ class PatrolLifecycle implements SmartLifecycle {
 
     PatrolLifecycle(
             HazelcastInstance hazelcast,
+            Instances instances,
             PatrolLoop loop,
             PlannedTerminations terminations,
             DispatchProperties properties,
             CenterProperties settings,
             TaskFailures failures) {
         this.hazelcast = hazelcast;
+        this.gate = instances.gate();
         this.loop = loop;
         this.terminations = terminations;
         this.failures = failures;
@@ -52,9 +56,9 @@ class PatrolLifecycle implements SmartLifecycle {
 
     @Override
     public void start() {
-        BooleanSupplier isSuspended = freezeDetector.watch(hazelcast, loop::askOthers);
+        gate.setFreezeCheck(freezeDetector.watch(hazelcast, loop::askOthers));
         tasks.initialize();
-        schedule("beat", () -> beat(isSuspended), () -> Instant.now().plus(untilNextBeat(loop.untilDue(), beat)));
+        schedule("beat", this::beat, () -> Instant.now().plus(untilNextBeat(loop.untilDue(), beat)));
         schedule("sweep", loop::sweep, () -> Instant.now().plus(sweep));
         // All centers report at the same time, so a page changes once a second, not once per center
         schedule("report", loop::report, () -> nextSecond(Instant.now()));
@@ -83,8 +87,8 @@ class PatrolLifecycle implements SmartLifecycle {
         return LifecyclePhase.TURNS;
     }
 
-    private void beat(BooleanSupplier isSuspended) {
-        if (!isSuspended.getAsBoolean()) {
+    private void beat() {
+        if (!gate.isSuspended()) {
             loop.beat();
         }
     }

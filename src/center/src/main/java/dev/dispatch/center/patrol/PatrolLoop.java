@@ -87,7 +87,7 @@ class PatrolLoop {
 
     /** Sends one beat to the due rosters and to those that are new on this center. Does not block. */
     void beat() {
-        if (!centers.instances().areEnough() || inFlight.get() >= MAX_IN_FLIGHT) {
+        if (!centers.instances().gate().hasEnoughInstances() || inFlight.get() >= MAX_IN_FLIGHT) {
             return;
         }
         long now = clock.millis();

@@ -84,6 +84,7 @@ class PatrolLifecycleTests extends SharedClusterTest {
     private PatrolLifecycle lifecycle(PatrolLoop loop) {
         return new PatrolLifecycle(
                 gotham.hazelcast(),
+                gotham.centers().instances(),
                 loop,
                 gotham.bean(PlannedTerminations.class),
                 gotham.bean(DispatchProperties.class),

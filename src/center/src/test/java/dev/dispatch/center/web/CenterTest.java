@@ -40,7 +40,7 @@ public @interface CenterTest {
         public void beforeEach(ExtensionContext test) {
             ApplicationContext center = SpringExtension.getApplicationContext(test);
             // a center that waits for more centers has no heroes, and refuses all commands
-            if (center.getBean(Centers.class).instances().areEnough()) {
+            if (center.getBean(Centers.class).instances().gate().hasEnoughInstances()) {
                 center.getBean(HeroRegistry.class).terminate(WorkerSelection.matching(""));
             }
         }

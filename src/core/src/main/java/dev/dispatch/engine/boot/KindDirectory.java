@@ -118,7 +118,7 @@ final class KindDirectory {
         @Override
         public @Nullable Answer call() {
             // Until this instance may act, another cluster on the same database may still run one of its kinds
-            return directory != null && directory.instances.permit().isGranted() ? directory.own : null;
+            return directory != null && directory.instances.gate().permit().isGranted() ? directory.own : null;
         }
     }
 }

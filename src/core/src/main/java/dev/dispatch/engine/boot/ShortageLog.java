@@ -39,10 +39,12 @@ final class ShortageLog extends MembershipAdapter {
     @EventListener(Instance.class)
     synchronized void check() {
         Instance.State state = instances.self().state();
-        if (!instances.permit().isGranted() || state == Instance.State.JOINING || state == Instance.State.LEAVING) {
+        if (!instances.gate().permit().isGranted()
+                || state == Instance.State.JOINING
+                || state == Instance.State.LEAVING) {
             return;
         }
-        boolean isShort = !instances.areEnough();
+        boolean isShort = !instances.gate().hasEnoughInstances();
         if (isShort == isLogged) {
             return;
         }
@@ -50,7 +52,7 @@ final class ShortageLog extends MembershipAdapter {
         if (isShort) {
             log.warn(
                     "{}; no turn runs and changes are refused until another instance starts or resumes",
-                    instances.shortage());
+                    instances.gate().shortage());
         } else {
             log.info("Enough instances are active again");
         }

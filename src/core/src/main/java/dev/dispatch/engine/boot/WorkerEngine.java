@@ -250,7 +250,7 @@ final class WorkerEngine
         if (!membership.map(each -> each.awaitPermit(ADMISSION)).orElse(true)) {
             return false;
         }
-        if (instances().permit().isGranted()) { // else the database has never answered
+        if (instances().gate().permit().isGranted()) { // else the database has never answered
             context.getBean(Drain.class).awaitJoined();
             store.ifPresent(this::awaitLoaded);
         }
@@ -292,7 +292,7 @@ final class WorkerEngine
     }
 
     private synchronized void takeTurnsUnready() {
-        if (!isAdmitted && running && !instances().permit().isGranted()) {
+        if (!isAdmitted && running && !instances().gate().permit().isGranted()) {
             var unused =
                     background.schedule(this::takeTurnsUnready, clock.instant().plus(START));
         } else if (!takesTurns) {
@@ -335,7 +335,7 @@ final class WorkerEngine
         DispatchProperties properties = context.getBean(DispatchProperties.class);
         membership
                 .map(each -> each.start(context.getBean(HazelcastInstance.class), context.getBean(MemberReset.class)))
-                .ifPresent(instances()::setGate);
+                .ifPresent(instances().gate()::setPermitSource);
         HeapBudget heap = HeapBudget.of(instances(), properties, clients.values());
         List<PoolGate> gates = ApplicationPool.findAll(Objects.requireNonNull(application)).stream()
                 .map(pool -> new PoolGate(pool, clock))
@@ -433,7 +433,7 @@ final class WorkerEngine
     /** Rosters move one after the other. Those that are still here get their turns, which would else be late by the time of all moves. */
     private boolean awaitTurnsEnded(Duration timeout, Drain drain) {
         // Too few instances accept no result, so the turns would be repeated anyway
-        BooleanSupplier isUseful = instances()::areEnough;
+        BooleanSupplier isUseful = instances().gate()::hasEnoughInstances;
         Duration first = timeout.compareTo(MOVE_BEGINS) < 0 ? timeout : MOVE_BEGINS;
         if (!await(() -> haveTurnsEnded() || drain.isMoving(), first, isUseful)) {
             return await(this::haveTurnsEnded, timeout.minus(first), isUseful);

@@ -182,7 +182,7 @@ public class Drain implements DisposableBean {
     }
 
     private boolean shouldHoldData() {
-        return instances.permit().isGranted()
+        return instances.gate().permit().isGranted()
                 && switch (instances.self().state()) {
                     case JOINING, ACTIVE -> !mayWait();
                     case DRAINED -> !requested;
@@ -194,7 +194,7 @@ public class Drain implements DisposableBean {
     private boolean mayWait() {
         return isDeferred
                 && !holdsData()
-                && instances.areEnough()
+                && instances.gate().hasEnoughInstances()
                 && dataMembers().size() > backups;
     }
 

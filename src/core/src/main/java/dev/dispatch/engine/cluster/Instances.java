@@ -23,7 +23,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
@@ -63,7 +62,7 @@ public class Instances {
     private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long holders) {}
 
     private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
-    private volatile Gate gate = Gate.OPEN;
+    private final InstanceGate gate;
 
     Instances(
             HazelcastInstance hazelcast,
@@ -78,6 +77,7 @@ public class Instances {
         this.minimum = properties.cluster().minimumCenters();
         this.clock = clusterClock;
         this.announcements = announcements;
+        this.gate = new InstanceGate(minimum, () -> view().holders(), self::state);
     }
 
     /** Called for each status of an instance, also of this one. */
@@ -227,12 +227,7 @@ public class Instances {
         return self;
     }
 
-    /** Must be called before the start. */
-    public void setGate(Gate gate) {
-        this.gate = gate;
-    }
-
-    public Gate gate() {
+    public InstanceGate gate() {
         return gate;
     }
 
@@ -256,16 +251,6 @@ public class Instances {
         return minimum == 1
                 ? Terms.of("All remaining instances are drained")
                 : Terms.of("Fewer than %d instances are active").formatted(minimum);
-    }
-
-    /** Why this instance may not act, in the words of log, health and console; null if it may. */
-    public @Nullable String trouble() {
-        Permit permit = permit();
-        if (!permit.isGranted()) {
-            return permit.reason();
-        }
-        // An instance that still joins does not count yet
-        return areEnough() || self.state() == Instance.State.JOINING ? null : shortage();
     }
 
     /** The instances that take the workers of this one when it shuts down: the other active ones, or else a drained one, which resumes. */

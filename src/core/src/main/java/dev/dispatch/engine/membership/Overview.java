@@ -163,7 +163,7 @@ public final class Overview {
         answers.forEach((member, answer) -> instances
                 .find(member.getUuid())
                 .ifPresent(instance -> insiders.add(insider(instance, member, answer.join()))));
-        Permit permit = instances.permit();
+        Permit permit = instances.gate().permit();
         return new View(
                 insiders,
                 warning(),
@@ -178,7 +178,7 @@ public final class Overview {
 
     /** Says why this instance may not act, or else that it misses the others; null if all is well. Asks no other instance. */
     public @Nullable String warning() {
-        String trouble = instances.trouble();
+        String trouble = instances.gate().closedReason();
         return trouble != null ? trouble : alone.warning();
     }
 
@@ -197,7 +197,8 @@ public final class Overview {
 
     private Answer answer() {
         return new Answer(
-                instances.trouble(), store.map(WorkerStore::status).map(Lag::of).orElse(null));
+                instances.gate().closedReason(),
+                store.map(WorkerStore::status).map(Lag::of).orElse(null));
     }
 
     private Insider insider(Instance instance, Member member, Optional<Answer> answer) {

@@ -7,7 +7,7 @@ import com.hazelcast.partition.MigrationListener;
 import com.hazelcast.partition.MigrationState;
 import com.hazelcast.partition.ReplicaMigrationEvent;
 import dev.dispatch.engine.cluster.FreezeDetector;
-import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.InstanceGate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -34,7 +34,7 @@ public final class ClusterWatch {
 
     private final RosterClient client;
     private final InstantSource clock;
-    private final BooleanSupplier isSuspended;
+
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
 
     private List<Object> seen = List.of();
@@ -43,20 +43,25 @@ public final class ClusterWatch {
     private volatile boolean isStopped;
 
     public ClusterWatch(RosterClient client, InstantSource clock, BooleanSupplier isSuspended) {
+        this(client, clock);
+        client.gate().setFreezeCheck(isSuspended);
+    }
+
+    public ClusterWatch(RosterClient client, InstantSource clock) {
         this.client = client;
         this.clock = clock;
-        this.isSuspended = isSuspended;
     }
 
     /** Starts a thread. The client can be that of any kind, as all kinds have their rosters at the same instances. */
     public static ClusterWatch start(
             HazelcastInstance member, RosterClient client, InstantSource clock, ErrorHandler failures) {
-        // With a store, the gate notices freezes
-        BooleanSupplier isSuspended = client.rosters().areStored()
-                ? () -> false
-                : new FreezeDetector(client.properties().cluster().failureDetection())
-                        .watch(member, client.rosters()::askOthers);
-        ClusterWatch watch = new ClusterWatch(client, clock, isSuspended);
+        if (!client.rosters().areStored()) { // with a store, a freeze ends the permit
+            client.gate()
+                    .setFreezeCheck(
+                            new FreezeDetector(client.properties().cluster().failureDetection())
+                                    .watch(member, client.rosters()::askOthers));
+        }
+        ClusterWatch watch = new ClusterWatch(client, clock);
         Thread thread = new Thread(() -> watch.run(failures), "cluster-watch");
         thread.setDaemon(true);
         thread.start();
@@ -122,7 +127,7 @@ public final class ClusterWatch {
 
     /** Whether the others may have removed this instance, after a freeze. */
     public boolean isSuspended() {
-        return isSuspended.getAsBoolean();
+        return client.gate().isSuspended();
     }
 
     private void run(ErrorHandler failures) {
@@ -139,9 +144,9 @@ public final class ClusterWatch {
 
     /** Returns the pause until the next call, in milliseconds. The thread calls this, or a simulator in its place. */
     public long step() {
-        Instances instances = client.instances();
+        InstanceGate gate = client.gate();
         List<Object> present = List.of(
-                client.rosters().own(), instances.present(), instances.permit(), client.isWritable(), isSuspended());
+                client.rosters().own(), client.instances().present(), gate.permit(), gate.isOpen(), gate.isSuspended());
         long now = millis();
         long offset = clock.millis() - now;
         if (!present.equals(seen) || Math.abs(offset - clockOffset) > CLOCK_STEP_MILLIS) {

@@ -5,6 +5,7 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public record RosterClient(
         Rosters rosters,
         Instances instances,
-        RosterMerges merges,
+        @Nullable RosterMerges merges,
         DispatchProperties properties,
         LongSupplier nanoTime,
         LongConsumer parkNanos)
@@ -83,29 +84,28 @@ public record RosterClient(
 
     /** Executes one command per roster, in parallel. An application with a store uses {@link StoredCalls} instead. */
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
-        int mergesBefore = merges.started();
+
         long start = nanoTime.getAsLong();
-        requireWritable();
+        int ticket = gate().admitChange();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
-        Map<Integer, R> answers = deliver(commands, start, mergesBefore);
-        requireStillWritable(mergesBefore);
+        Map<Integer, R> answers = deliver(commands, start, ticket);
+        gate().confirmChange(ticket);
         if (awaitsStore) {
             before.forEach((key, position) -> awaitSaved(start, key, position));
-            requireStillWritable(mergesBefore);
+            gate().confirmChange(ticket);
         }
         return answers;
     }
 
-    private <R> Map<Integer, R> deliver(
-            Map<Integer, ? extends RosterCommand<R>> commands, long start, int mergesBefore) {
+    private <R> Map<Integer, R> deliver(Map<Integer, ? extends RosterCommand<R>> commands, long start, int ticket) {
         Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
         commands.forEach((key, command) -> sent.put(key, rosters.submit(key, command)));
         Map<Integer, R> answers = new HashMap<>();
         commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable R>> repeat = () -> {
-                requireStillWritable(mergesBefore);
+                gate().confirmChange(ticket);
                 return rosters.submit(key, command);
             };
             answers.put(key, await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
@@ -116,10 +116,10 @@ public record RosterClient(
     /** Waits until the gate has decided, and throws unless this instance may act. */
     Permit awaitPermit(long start, String effect) {
         while (true) {
-            Permit permit = instances.permit();
+            Permit permit = instances.gate().permit();
             boolean isLate = nanoTime.getAsLong() - start > TIMEOUT.toNanos()
                     || Thread.currentThread().isInterrupted();
-            if (permit.isGranted() && (isLate || !isAboutToHoldRosters())) {
+            if (permit.isGranted() && (isLate || !gate().awaitsOwnPromotion())) {
                 return permit;
             }
             if (permit.isDenied() || isLate) {
@@ -127,11 +127,6 @@ public record RosterClient(
             }
             parkNanos.accept(RETRY_DELAY.toNanos());
         }
-    }
-
-    /** An instance takes rosters only after its permit, and the cluster may lack it until then. */
-    private boolean isAboutToHoldRosters() {
-        return !instances.areEnough() && instances.self().state() == Instance.State.JOINING;
     }
 
     /** Waits until the store has all changes of a roster that were made since it was at a position. */
@@ -153,13 +148,13 @@ public record RosterClient(
 
     /** Waits for any other idempotent change, with the same retries. */
     public <R extends @Nullable Object> R change(Supplier<CompletionStage<R>> call) {
-        int mergesBefore = merges.started();
-        requireWritable();
+
+        int ticket = gate().admitChange();
         R answer = await(() -> {
-            requireStillWritable(mergesBefore);
+            gate().confirmChange(ticket);
             return call.get();
         });
-        requireStillWritable(mergesBefore);
+        gate().confirmChange(ticket);
         return answer;
     }
 
@@ -186,44 +181,15 @@ public record RosterClient(
 
     /** Whether rosters may change now: there are enough instances, and this one may act and does not merge with others. */
     public boolean isWritable() {
-        return instances.areEnough() && instances.permit().isGranted() && !merges.inProgress();
+        return gate().isOpen();
     }
 
     public void close() {
-        merges.close();
-    }
-
-    /** Throws an exception if no change can be acknowledged now. */
-    public void requireWritable() {
-        if (!instances.areEnough()) {
-            throw tooFew("changes are refused until there are enough");
-        }
-        if (merges.inProgress()) {
-            throw merging("changes are refused until its workers are merged");
-        }
-    }
-
-    /**
-     * A command waits for its backups until unreachable members are removed, so it can be executed while too few instances are left. The other
-     * side of a split may accept other changes, so it must not be acknowledged here. Neither must one during which a merge began: it may
-     * be missing in the copies that are merged, or be executed on the other side, before the merge.
-     */
-    private void requireStillWritable(int mergesBefore) {
-        if (!instances.areEnough()) {
-            throw tooFew(UNKNOWN);
-        }
-        if (merges.started() != mergesBefore) {
-            throw merging(UNKNOWN);
-        }
-    }
-
-    private static WorkersUnavailableException merging(String effect) {
-        return new WorkersUnavailableException(
-                Terms.of("This instance rejoins the others after a split; ") + effect, null);
+        Objects.requireNonNull(merges).close();
     }
 
     private WorkersUnavailableException tooFew(String effect) {
-        return new WorkersUnavailableException(instances.shortage() + "; " + effect, null);
+        return new WorkersUnavailableException(instances.gate().shortage() + "; " + effect, null);
     }
 
     private <R> R awaitLoaded(long start, int key, RosterQuery<R> query) {
@@ -294,5 +260,22 @@ public record RosterClient(
         if (!membersLeave) {
             throw new IllegalStateException("A command or query of a roster failed", e.getCause());
         }
+    }
+
+    public void requireWritable() {
+        gate().admitChange();
+    }
+
+    public InstanceGate gate() {
+        return instances.gate();
+    }
+
+    public RosterClient(
+            Rosters rosters,
+            Instances instances,
+            DispatchProperties properties,
+            LongSupplier nanoTime,
+            LongConsumer parkNanos) {
+        this(rosters, instances, null, properties, nanoTime, parkNanos);
     }
 }

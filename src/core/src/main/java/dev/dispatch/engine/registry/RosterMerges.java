@@ -3,6 +3,7 @@ package dev.dispatch.engine.registry;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.Roster;
@@ -31,7 +32,7 @@ import org.springframework.util.ErrorHandler;
  * Afterwards they could hit an older worker of the same name, which the other side still has. If several instances rejoin together, an instance may
  * acknowledge a change to a roster that its owner has copied milliseconds before; only Hazelcast merges that change.
  */
-public class RosterMerges implements LifecycleListener, AutoCloseable {
+public class RosterMerges implements InstanceGate.MergeProgress, LifecycleListener, AutoCloseable {
     private static final int RETRY_SECONDS = 1;
     private static final int TIMEOUT_SECONDS = 10;
 
@@ -55,16 +56,17 @@ public class RosterMerges implements LifecycleListener, AutoCloseable {
 
     /** Merges the rosters whenever this member rejoins a cluster. */
     public RosterMerges listenTo(HazelcastInstance member) {
+        rosters.gate().closeDuring(this);
         member.getLifecycleService().addLifecycleListener(this);
         return this;
     }
 
-    /** The number of merges that have started, complete or not. */
-    int started() {
+    @Override
+    public int started() {
         return started.get();
     }
 
-    /** Whether this instance is rejoining a cluster, or has data that is not merged into it yet. */
+    @Override
     public boolean inProgress() {
         return rejoining || !unmerged.isEmpty() || !unmergedDependents.isEmpty();
     }

@@ -11,6 +11,7 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
@@ -78,6 +79,10 @@ public class Rosters {
                 .setBackupCount(backups)
                 .setStatisticsEnabled(false)
                 .setMergePolicyConfig(new MergePolicyConfig(mergePolicy.getName(), 1));
+    }
+
+    InstanceGate gate() {
+        return instances.gate();
     }
 
     /** The keys of all rosters. */

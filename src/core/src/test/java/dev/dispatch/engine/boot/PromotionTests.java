@@ -8,12 +8,12 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.CityClaims;
 import dev.dispatch.engine.cluster.Drain;
-import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instance.State;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.cluster.PermitSource;
 import dev.dispatch.engine.cluster.member.Directory;
 import dev.dispatch.engine.cluster.member.FakeDirectory;
 import dev.dispatch.engine.cluster.member.MemberReset;
@@ -44,7 +44,7 @@ class PromotionTests {
     private final FakeDirectory rows = new FakeDirectory();
     private final List<TestInstance> started = new ArrayList<>();
 
-    private final class TestInstance implements Gate {
+    private final class TestInstance implements PermitSource {
 
         final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
         final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -65,7 +65,8 @@ class PromotionTests {
             context.registerBean(
                     LoggingSystem.class, () -> LoggingSystem.get(getClass().getClassLoader()));
             context.registerBean(
-                    SmartInitializingSingleton.class, () -> () -> instances().setGate(this));
+                    SmartInitializingSingleton.class,
+                    () -> () -> instances().gate().setPermitSource(this));
             context.refresh();
             started.add(this);
         }

@@ -42,9 +42,9 @@ public record Section(
                             "alone",
                             Objects.requireNonNullElse(from.alone().warning(), ""),
                             "shortage",
-                            from.centers().instances().areEnough()
+                            from.centers().instances().gate().hasEnoughInstances()
                                     ? ""
-                                    : from.centers().instances().shortage())),
+                                    : from.centers().instances().gate().shortage())),
             new Section("takeover", "", false, from -> {
                 var latest = from.centers().takeoverSummary(TAKEOVER_SHOWN);
                 return Map.of("takeover", latest.map(TakeoverBanner::of).orElse(TakeoverBanner.EMPTY));
