@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record Result(
         String name,
         long token,
+        long turnKey,
         byte @Nullable [] state,
         Deadline next,
         String failure,
@@ -26,6 +27,19 @@ public record Result(
         int tookMillis,
         @Nullable String trace,
         long cause) {
+    public Result(
+            String name,
+            long token,
+            byte @Nullable [] state,
+            Deadline next,
+            String failure,
+            Outcome outcome,
+            int tookMillis,
+            @Nullable String trace,
+            long cause) {
+        this(name, token, 0, state, next, failure, outcome, tookMillis, trace, cause);
+    }
+
     /** A result without a trace and a cause. */
     public Result(
             String name,

@@ -1,80 +1,74 @@
 package dev.dispatch.engine.roster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.dispatch.engine.roster.Result.Outcome;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Results in one array, which takes a fraction of the time to send. */
+/** A batch of {@linkplain Result results}, packed for sending. */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record Results(byte[] packed) {
-    private static final Outcome[] OUTCOMES = Outcome.values();
-    private static final int NULL = -1;
+    private static final Result.Outcome[] OUTCOMES = Result.Outcome.values();
 
-    /** The bytes of a result besides its texts and state. */
-    private static final int FIXED_BYTES = 5 * Long.BYTES + 5 * Integer.BYTES + 1;
+    /** The size of a result without its texts and its state. */
+    private static final int FIXED_BYTES = 3 * Long.BYTES + 2 * Integer.BYTES + BatchBuffer.DEADLINE_BYTES;
 
     public static Results of(List<Result> results) {
-        int most = 0;
+        int capacity = 0;
         for (Result result : results) {
-            int chars = result.name().length()
-                    + result.failure().length()
-                    + (result.trace() == null ? 0 : result.trace().length());
-            most = Math.addExact(most, FIXED_BYTES + 3 * chars + (result.state() == null ? 0 : result.state().length));
+            capacity = Math.addExact(capacity, maxSize(result));
         }
-        ByteBuffer out = ByteBuffer.allocate(most);
+        BatchBuffer out = new BatchBuffer(new byte[capacity]);
         for (Result result : results) {
-            put(out, result.name().getBytes(UTF_8)).putLong(result.token());
-            put(out, result.state())
-                    .putLong(result.next().at())
-                    .putLong(result.next().schedule())
-                    .putLong(result.next().plannedAt());
-            put(out, result.failure().getBytes(UTF_8))
-                    .put((byte) result.outcome().ordinal())
-                    .putInt(result.tookMillis());
-            put(out, result.trace() == null ? null : result.trace().getBytes(UTF_8))
-                    .putLong(result.cause());
+            out.putText(result.name());
+            out.putLong(result.token());
+            out.putLong(result.turnKey());
+            out.putBytes(result.state());
+            out.putDeadline(result.next());
+            out.putText(result.failure());
+            out.putInt(result.outcome().ordinal());
+            out.putInt(result.tookMillis());
+            out.putText(result.trace());
+            out.putLong(result.cause());
         }
-        return new Results(Arrays.copyOf(out.array(), out.position()));
+        return new Results(out.written());
     }
 
-    private static ByteBuffer put(ByteBuffer out, byte @Nullable [] bytes) {
-        return bytes == null ? out.putInt(NULL) : out.putInt(bytes.length).put(bytes);
+    private static int maxSize(Result result) {
+        return FIXED_BYTES
+                + BatchBuffer.maxSize(result.name())
+                + BatchBuffer.maxSize(result.state())
+                + BatchBuffer.maxSize(result.failure())
+                + BatchBuffer.maxSize(result.trace());
     }
 
     public void forEach(Consumer<Result> action) {
-        for (ByteBuffer in = ByteBuffer.wrap(packed); in.hasRemaining(); ) {
+        BatchBuffer in = new BatchBuffer(packed);
+        while (in.hasRemaining()) {
             action.accept(new Result(
-                    Objects.requireNonNull(text(in)),
+                    Objects.requireNonNull(in.getText()),
                     in.getLong(),
-                    bytes(in),
-                    new Deadline(in.getLong(), in.getLong(), in.getLong()),
-                    Objects.requireNonNull(text(in)),
-                    OUTCOMES[in.get()],
+                    in.getLong(),
+                    in.getBytes(),
+                    in.getDeadline(),
+                    Objects.requireNonNull(in.getText()),
+                    OUTCOMES[in.getInt()],
                     in.getInt(),
-                    text(in),
+                    in.getText(),
                     in.getLong()));
         }
     }
 
-    private static byte @Nullable [] bytes(ByteBuffer in) {
-        int length = in.getInt();
-        if (length == NULL) {
-            return null;
-        }
-        byte[] bytes = new byte[length];
-        in.get(bytes);
-        return bytes;
+    public NewWorkers asNewWorkers() {
+        List<NewWorker> all = new ArrayList<>();
+        forEach(each ->
+                all.add(new NewWorker(each.name(), Objects.requireNonNull(each.state()), each.next(), each.trace())));
+        return NewWorkers.of(all);
     }
 
-    private static @Nullable String text(ByteBuffer in) {
-        byte[] bytes = bytes(in);
-        return bytes == null ? null : new String(bytes, UTF_8);
+    public List<NewDeadline> asNewDeadlines() {
+        List<NewDeadline> all = new ArrayList<>();
+        forEach(each -> all.add(new NewDeadline(each.name(), each.token(), each.next())));
+        return all;
     }
 }

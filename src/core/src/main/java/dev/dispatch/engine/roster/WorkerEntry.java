@@ -103,6 +103,7 @@ public record WorkerEntry(
      */
     public record Attempt(
             long token,
+            long turnKey,
             UUID process,
             String host,
             long dueAt,

@@ -336,12 +336,12 @@ public final class WorkerRoster extends Roster {
     }
 
     /** Enlists workers whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
-    public int enlist(UUID command, Results newcomers, long now) {
-        Map<String, Result> byName = new LinkedHashMap<>();
+    public int enlist(UUID command, NewWorkers newcomers, long now) {
+        Map<String, NewWorker> byName = new LinkedHashMap<>();
         newcomers.forEach(each -> byName.putIfAbsent(each.name(), each));
         deferAnnouncements(now);
         return enlist(command, byName.keySet(), now, (name, at) -> {
-            Result given = Objects.requireNonNull(byName.get(name));
+            NewWorker given = Objects.requireNonNull(byName.get(name));
             if (given.trace() != null) {
                 traces.put(name, given.trace());
             }
@@ -561,12 +561,12 @@ public final class WorkerRoster extends Roster {
      *
      * @param deadlines each with the {@link WorkerEntry#revision} that was read as its token
      */
-    public int reschedule(Results deadlines) {
+    public int reschedule(List<NewDeadline> deadlines) {
         int[] rescheduled = {0};
         deadlines.forEach(result -> {
             int slot = workers.find(result.name());
             WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);
-            if (entry != null && entry.attempt() == null && entry.revision() == result.token()) {
+            if (entry != null && entry.attempt() == null && entry.revision() == result.revision()) {
                 change(slot, entry.rescheduled(result.next()), result.next().at(), true);
                 rescheduled[0]++;
             }
@@ -744,6 +744,7 @@ public final class WorkerRoster extends Roster {
                         slot,
                         entry.running(new Attempt(
                                 token,
+                                Mark.mix(Mark.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.edit()),
                                 exchange.process(),
                                 exchange.host(),
                                 workers.nextTurnAt[slot],
@@ -852,5 +853,9 @@ public final class WorkerRoster extends Roster {
     private long period(int slot, long time) {
         long phase = workers.enlistedAt[slot] + workers.name[slot].hashCode() * 0x9E3779B97F4A7C15L;
         return Math.floorDiv(time - Math.floorMod(phase, MERGED_TURNS_MILLIS), MERGED_TURNS_MILLIS);
+    }
+
+    public int enlist(UUID command, Results workers, long now) {
+        return enlist(command, workers.asNewWorkers(), now);
     }
 }

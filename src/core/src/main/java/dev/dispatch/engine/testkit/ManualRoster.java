@@ -1,6 +1,5 @@
 package dev.dispatch.engine.testkit;
 
-import dev.dispatch.engine.observation.Causes;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -12,8 +11,8 @@ import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.turn.InlineTurn;
 import dev.dispatch.engine.turn.RetryBackoff;
-import dev.dispatch.engine.turn.RunningTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.worker.Worker;
@@ -76,23 +75,15 @@ public final class ManualRoster<S> implements RosterAccess {
     }
 
     void takeDueTurns() {
-        List<RunningTurn<S>> turns = exchange(Integer.MAX_VALUE, List.of()).due().stream()
-                .map(worker -> new RunningTurn<>(kind, 0, worker, withdrawn, clock::now))
-                .toList();
-        turns.forEach(RunningTurn::run);
+        List<WorkerSnapshot> due = exchange(Integer.MAX_VALUE, List.of()).due();
+        List<InlineTurn> turns = InlineTurn.runAll(kind, due, withdrawn, clock::now);
         withdrawn.clear();
-        exchange(
-                0,
-                turns.stream()
-                        .filter(RunningTurn::hasResult)
-                        .map(RunningTurn::result)
-                        .toList());
+        exchange(0, turns.stream().map(InlineTurn::result).toList());
         turns.forEach(ManualRoster::rethrowFailedAssertion);
     }
 
-    private static void rethrowFailedAssertion(RunningTurn<?> turn) {
-        Causes causes = turn.failedWith();
-        for (Throwable cause : causes == null ? List.<Throwable>of() : causes.chain()) {
+    private static void rethrowFailedAssertion(InlineTurn turn) {
+        for (Throwable cause : turn.thrown()) {
             if (cause instanceof AssertionError failed) {
                 throw failed;
             }

@@ -12,6 +12,8 @@ import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.ManualRuns;
 import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.NewDeadline;
+import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Rejection;
@@ -94,6 +96,9 @@ public final class ProtocolTypes {
                 recordType("dispatch.survey", Survey.class),
                 recordType("dispatch.failure-group", FailureGroup.class),
                 recordType("dispatch.find-ends", WorkerCommand.FindEnds.class),
+                recordType("dispatch.new-workers", NewWorkers.class),
+                recordType("dispatch.new-deadline", NewDeadline.class),
+                recordType("dispatch.deadline", WorkerEntry.Deadline.class),
                 recordType("dispatch.turn-results", Results.class),
                 recordType("dispatch.turn-exchange", Exchange.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),

@@ -7,6 +7,8 @@ import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.NewDeadline;
+import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
@@ -52,7 +54,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** Enlists workers, and answers how many had a free name. */
-    record EnlistWorkers(UUID command, Results workers, long now) implements WorkerCommand<Integer> {
+    record EnlistWorkers(UUID command, NewWorkers workers, long now) implements WorkerCommand<Integer> {
+        public EnlistWorkers(UUID command, Results workers, long now) {
+            this(command, workers.asNewWorkers(), now);
+        }
+
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.enlist(command, workers, now);
@@ -107,7 +113,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /** See {@link WorkerRoster#reschedule}. */
-    record RescheduleWorkers(Results deadlines) implements WorkerCommand<Integer> {
+    record RescheduleWorkers(List<NewDeadline> deadlines) implements WorkerCommand<Integer> {
+        public RescheduleWorkers(Results deadlines) {
+            this(deadlines.asNewDeadlines());
+        }
+
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.reschedule(deadlines);
