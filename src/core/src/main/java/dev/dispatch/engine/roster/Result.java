@@ -3,6 +3,7 @@ package dev.dispatch.engine.roster;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,5 +89,13 @@ public record Result(
         FAILED,
         /** Counts like a lost process, because the next attempt may end one. */
         OUT_OF_MEMORY
+    }
+
+    public static Result ofNew(NewWorker worker) {
+        return ofNew(worker.name(), worker.state(), worker.next(), worker.trace());
+    }
+
+    public NewWorker asNewWorker() {
+        return new NewWorker(name, Objects.requireNonNull(state), next, trace);
     }
 }
