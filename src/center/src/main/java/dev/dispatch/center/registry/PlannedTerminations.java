@@ -84,7 +84,7 @@ public class PlannedTerminations {
         if (names > MAX_NAMES) {
             throw new IllegalArgumentException("At most %d can be chosen by name, not %d".formatted(MAX_NAMES, names));
         }
-        client.requireWritable(); // before the count, which waits for other centers
+        client.gate().admitChange(); // before the count, which waits for other centers
         WorkerSelection.Count count = registry.count(selection);
         if (count.workers() == 0) {
             return Optional.empty();

@@ -18,9 +18,11 @@ import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
 
 @Configuration(proxyBeanMethods = false)
 class RegistryConfiguration {
@@ -69,8 +71,8 @@ class RegistryConfiguration {
     }
 
     @Bean
-    RosterClient rosterClient(
-            Rosters rosters, Instances instances, RosterMerges merges, DispatchProperties properties) {
-        return new RosterClient(rosters, instances, merges, properties);
+    @DependsOn("rosterMerges") // which closes the gate during a merge
+    RosterClient rosterClient(Rosters rosters, Instances instances, DispatchProperties properties) {
+        return new RosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
     }
 }

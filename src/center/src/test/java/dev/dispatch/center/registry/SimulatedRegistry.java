@@ -6,12 +6,12 @@ import static org.mockito.Mockito.withSettings;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.Announcements;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.HeapCapacity;
 import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -55,12 +55,13 @@ public final class SimulatedRegistry {
             TurnRules rules,
             DispatchProperties properties) {
         LocalInstance self = stub(LocalInstance.class, Map.of("id", id, "city", () -> ""));
-        centers = stub(
-                Instances.class, Map.of("self", () -> self, "areEnough", () -> true, "permit", () -> Permit.ALWAYS));
-        RosterMerges rosterMerges =
-                stub(RosterMerges.class, Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean));
+        InstanceGate gate = new InstanceGate(1, () -> 1, () -> Instance.State.ACTIVE);
+        gate.closeDuring(stub(
+                InstanceGate.MergeProgress.class,
+                Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean)));
+        centers = stub(Instances.class, Map.of("self", () -> self, "gate", () -> gate));
         rosters = new RegistryConfiguration().rosters(hazelcast, centers, properties);
-        RosterClient client = new RosterClient(rosters, centers, rosterMerges, properties, nanoTime, parkNanos);
+        RosterClient client = new RosterClient(rosters, centers, properties, nanoTime, parkNanos);
         registry = new HeroRegistry(rosters, client, new HeapCapacity(centers, properties), rules, clock, event -> {});
         terminations =
                 new PlannedTerminations(hazelcast, registry, client, clock, new Announcements(hazelcast, event -> {}));

@@ -12,7 +12,6 @@ import dev.dispatch.center.registry.HeroCommand.Enlist;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,8 +68,8 @@ class StoredAcknowledgmentTests {
                         });
                     }
                 };
-        RosterClient client =
-                new RosterClient(rosters, gotham.centers().instances(), gotham.bean(RosterMerges.class), properties);
+        RosterClient client = new RosterClient(
+                rosters, gotham.centers().instances(), properties, System::nanoTime, LockSupport::parkNanos);
         int key = rosters.key("Batman");
         Enlist enlist = new Enlist(UUID.randomUUID(), List.of("Batman"), cluster.now(), rules);
         awaitLoaded(rosters, key);
