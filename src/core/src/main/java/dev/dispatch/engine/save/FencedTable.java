@@ -5,6 +5,7 @@ import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.sql.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,8 +40,8 @@ public interface FencedTable extends StoreTable {
     /**
      * Writes all checkpoints in one transaction, or none. After a {@link StoreException}, the transaction may have committed, or may still commit.
      *
-     * @param epoch that the member list must have at the commit; 0 if there is no list
-     * @param now the end of the workers that a full checkpoint lacks
+     * @param epoch the epoch that the member list must have at the commit; 0 if there is no list
+     * @param now the time of the end for living rows whose worker is missing in a full checkpoint
      */
     Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now);
 }

@@ -1,13 +1,10 @@
 package dev.dispatch.engine.save;
 
-import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
-import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.Collection;
 import java.util.HashSet;
@@ -15,55 +12,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Saves several rosters in one transaction, and acknowledges their calls. Not thread-safe. */
 final class GroupCommit {
 
-    private static final long MIN_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_LOGGED = 100_000;
 
     private record Name(RosterId roster, String worker) {}
 
-    private final StoreLoop loop;
+    private final CommitLoop loop;
     private final FencedTable table;
     private final RosterRequests requests;
-    private final Instances instances;
-    private final Acknowledgments acknowledgments;
 
     /** The rejected workers that the log has named. */
     private final Set<Name> logged = new HashSet<>();
 
     private boolean hasFailed;
-    private int rejectedBefore;
-    private long retryPause = MIN_RETRY_NANOS;
-    private long retriedAt;
 
-    GroupCommit(
-            StoreLoop loop,
-            FencedTable table,
-            RosterRequests requests,
-            Instances instances,
-            Acknowledgments acknowledgments) {
+    GroupCommit(CommitLoop loop, FencedTable table, RosterRequests requests) {
         this.loop = loop;
         this.table = table;
         this.requests = requests;
-        this.instances = instances;
-        this.acknowledgments = acknowledgments;
     }
 
-    /** Saves the rosters that answer. Returns false if the gate or the store has refused the save; the rosters must be compared then. */
+    /**
+     * Saves the rosters that answer in time. If the store rejects some workers, it repeats the transaction without them.
+     *
+     * @return false if the gate or the store has refused the save; the rosters must be compared then
+     */
     boolean save(Collection<RosterId> ids, Permit permit) {
         Map<RosterId, Checkpoint> checkpoints = takeCheckpoints(ids, Map.of());
         while (!checkpoints.isEmpty()) {
-            // After a loss, Hazelcast answers without the lost backup
-            Permit present = instances.permit();
+            // If an instance was lost meanwhile, Hazelcast may have returned checkpoints that no backup has
+            Permit present = loop.instances().permit();
             if (!present.isGrantedSince(permit.since())) {
                 return false;
             }
-            hasFailed = true;
+            hasFailed = true; // stays true if the commit throws
             FencedTable.Outcome outcome = table.commit(present.epoch(), checkpoints, loop.clock.millis());
             hasFailed = false;
             if (outcome instanceof FencedTable.Committed) {
@@ -71,7 +57,7 @@ final class GroupCommit {
                 return true;
             }
             if (outcome instanceof FencedTable.StaleEpoch) {
-                instances.gate().refresh();
+                loop.instances().gate().refresh();
             }
             if (!(outcome instanceof FencedTable.Rejected rejected)) {
                 return false;
@@ -95,17 +81,19 @@ final class GroupCommit {
 
     private void committed(Map<RosterId, Checkpoint> checkpoints, long epoch) {
         checkpoints.forEach((id, saved) -> {
-            // If this gets lost, the store refuses the next save, and the roster is compared
-            requests.tell(id, new SaveCommand.Compare(saved.from(), saved.to(), epoch));
+            // Tells the roster that it is saved. If this command gets lost, the store refuses the next save, and the
+            // roster is compared
+            requests.fireAndForget(id, new SaveCommand.Compare(saved.from(), saved.to(), epoch));
             if (!saved.workers().isEmpty()) {
                 loop.lostRows.saved(id, saved.workers().get(saved.workers().size() - 1));
             }
         });
-        acknowledgments.send(checkpoints.values().stream().flatMap(saved -> saved.acknowledgments().stream()));
+        loop.acknowledgments().send(checkpoints.values().stream().flatMap(saved -> saved.acknowledgments().stream()));
         loop.recordProgress();
         if (checkpoints.values().stream()
                 .anyMatch(saved -> saved.acknowledgments().isEmpty())) {
-            loop.extendStop(); // not for the calls of other instances, which may never end
+            // Saves for calls do not prolong a shutdown, because other instances may never stop calling
+            loop.extendStopTimeout();
         }
     }
 
@@ -117,23 +105,5 @@ final class GroupCommit {
                 StoreLoop.logRejection(table, new StoreTable.Row(id, worker), reason);
             }
         }
-    }
-
-    /** The rosters whose rejected workers are to be tried again now. The retries back off while the store accepts none. */
-    List<RosterId> dueForRetry(Map<RosterId, SaveLog.Summary> summaries) {
-        long now = loop.nanoTime.getAsLong();
-        int rejected =
-                summaries.values().stream().mapToInt(SaveLog.Summary::rejected).sum();
-        retryPause = rejected < rejectedBefore ? MIN_RETRY_NANOS : retryPause;
-        rejectedBefore = rejected;
-        if (rejected == 0) {
-            retriedAt = now;
-        }
-        if (now - retriedAt < retryPause) {
-            return List.of();
-        }
-        retriedAt = now;
-        retryPause = Math.min(2 * retryPause, MAX_RETRY_NANOS);
-        return CommitLoop.select(summaries, log -> log.rejected() > 0).stream().toList();
     }
 }

@@ -17,31 +17,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notices that the store has lost rows, by looking for one row that it had. Not thread-safe, except for {@link #loaded}. */
+/** Notices that the store has lost rows, by reading one row that it must have: the canary. Not thread-safe, except for {@link #loaded}. */
 final class LostRowCheck {
 
     private static final RosterQuery.SelectWorkers FIRST_WORKER =
             new RosterQuery.SelectWorkers(new WorkerQuery("", WorkerOrder.NAME, false, null), 1);
 
-    /** Calls wait meanwhile. */
-    private static final long PATIENCE_MILLIS = 250;
+    /** How long to wait for a roster. It is short, because no call is saved meanwhile. */
+    private static final long TIMEOUT_MILLIS = 250;
 
     private static final Logger log = LoggerFactory.getLogger(LostRowCheck.class);
 
     private final StoreTable table;
-    private final KindRosters rosters;
+    private final ServedRosters rosters;
     private final InstantSource clock;
 
     /** A row of the last save, or another one that the store had. */
     private @Nullable Row latest;
 
-    /** The latest row at the last check. If the store lacks it, others are lost as well; later saves cannot hide that. */
-    private @Nullable Row witness;
+    /** What {@link #latest} was at the previous check. A newer row would prove nothing, because it may have been saved after the loss. */
+    private @Nullable Row canary;
 
-    /** Where to look for a witness next, while this instance has saved nothing. */
+    /** Where to look for a canary next, while this instance has saved nothing. */
     private final Deque<RosterId> candidates = new ConcurrentLinkedDeque<>();
 
-    LostRowCheck(StoreTable table, KindRosters rosters, InstantSource clock) {
+    LostRowCheck(StoreTable table, ServedRosters rosters, InstantSource clock) {
         this.table = table;
         this.rosters = rosters;
         this.clock = clock;
@@ -60,10 +60,10 @@ final class LostRowCheck {
     /** Whether the store lacks a row that it had: somebody deleted it or restored a backup, or a replica that was behind has taken over. */
     boolean hasLostRows(Set<RosterId> loaded) {
         boolean isLost = false;
-        if (witness != null && loaded.contains(witness.roster())) {
-            WorkerSnapshot saved = witness.worker();
+        if (canary != null && loaded.contains(canary.roster())) {
+            WorkerSnapshot saved = canary.worker();
             Database database = table.database();
-            boolean isMissing = table.find(witness.roster(), saved.name())
+            boolean isMissing = table.find(canary.roster(), saved.name())
                     .map(row -> database.replaces(row, saved) && !database.replaces(saved, row))
                     .orElse(true);
             // The row of a worker that ended long ago proves nothing: it may be deleted at any time
@@ -73,11 +73,11 @@ final class LostRowCheck {
         } else if (!loaded.isEmpty() && (latest == null || !loaded.contains(latest.roster()))) {
             latest = findSaved(loaded);
         }
-        witness = latest;
+        canary = latest;
         return isLost;
     }
 
-    /** Looks into one roster at each call. */
+    /** Looks for any stored worker. Each call tries one more roster. */
     private @Nullable Row findSaved(Set<RosterId> loaded) {
         candidates.retainAll(loaded);
         if (candidates.isEmpty()) {
@@ -86,7 +86,7 @@ final class LostRowCheck {
         RosterId id = candidates.removeFirst();
         Roster.Slice first = rosters.submit(id, FIRST_WORKER)
                 .toCompletableFuture()
-                .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     log.debug("{} did not answer; the next check asks another roster", id, failure);
                     return null;

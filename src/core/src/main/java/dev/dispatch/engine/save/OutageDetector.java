@@ -2,12 +2,17 @@ package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/** Decides when the store counts as away: after two failures in a row, or while it is silent. Only its loop reports; any thread may ask. */
+/**
+ * Decides when the store of an application counts as away: after two failures in a row, or while it does not answer. It logs one warning for
+ * each outage. The {@link CommitLoop} reports to it, and any thread may ask it.
+ */
 final class OutageDetector {
 
     private static final Duration SILENCE = Duration.ofSeconds(2);
@@ -15,8 +20,14 @@ final class OutageDetector {
     /** A refusal is worse than a wait, so a call with {@code stored} waits for most of its timeout. */
     private static final Duration SILENCE_IF_STORED = Duration.ofSeconds(6);
 
-    /** A program that blocks the store in one transaction does so in many. */
-    private static final Duration SILENCE_WARNINGS = Duration.ofMinutes(10);
+    /**
+     * A wait also looks long if this process was frozen. So the first thread that finds a wait longer than this time only notes it. The store
+     * then has this time again, before it can count as silent.
+     */
+    private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
+
+    /** Short silences are logged once in this period, because a program that blocks the store in one transaction does so in many. */
+    private static final Duration SILENCE_WARNING_INTERVAL = Duration.ofMinutes(10);
 
     /** Each silence of this length is logged, because it is more likely an outage than a blocking transaction. */
     private static final Duration LONG_SILENCE = Duration.ofSeconds(10);
@@ -24,27 +35,31 @@ final class OutageDetector {
     private static final long NOT_WAITING = Long.MIN_VALUE;
     private static final Logger log = LoggerFactory.getLogger(OutageDetector.class);
 
-    private final Duration patience;
+    private final Duration maxSilence;
     private final String effect;
-    private final String silence;
+    private final String silenceMessage;
     private final LongSupplier nanoTime;
-    private long warnAt;
-    private long warnedOf = NOT_WAITING;
     private volatile long waitingSince = NOT_WAITING;
-    private volatile @Nullable String failure;
-    private boolean hasFailed;
+    private volatile @Nullable String failureMessage;
+
+    // Guarded by this
+    private long slowWaitSince = NOT_WAITING;
+    private long slowWaitNoticedAt;
+    private long nextSilenceWarningAt;
+    private boolean hasWarned;
+    private boolean hasLastStepSucceeded;
 
     OutageDetector(Acknowledge acknowledge, LongSupplier nanoTime) {
-        this.patience = acknowledge == Acknowledge.STORED ? SILENCE_IF_STORED : SILENCE;
+        this.maxSilence = acknowledge == Acknowledge.STORED ? SILENCE_IF_STORED : SILENCE;
         this.effect = acknowledge == Acknowledge.STORED ? "Calls are refused" : "Calls are not durable";
-        this.silence =
+        this.silenceMessage =
                 "%s, because the store has not answered for %d s. If the transaction of a caller blocks the store, use onCommit()"
-                        .formatted(effect, patience.toSeconds());
+                        .formatted(effect, maxSilence.toSeconds());
         this.nanoTime = nanoTime;
-        this.warnAt = nanoTime.getAsLong();
+        this.nextSilenceWarningAt = nanoTime.getAsLong();
     }
 
-    /** The loop begins to use the store, or has got an answer and goes on. */
+    /** From now on, the loop may be waiting for the store. */
     void beginWait() {
         waitingSince = nanoTime.getAsLong();
     }
@@ -54,46 +69,62 @@ final class OutageDetector {
         waitingSince = NOT_WAITING;
     }
 
-    /** A single quick failure is often only a stale connection. */
-    void failed(String reason) {
-        if (hasFailed || isSilentFor(SILENCE)) {
-            boolean isNew = failure == null;
-            failure = "%s, because the store is away: %s".formatted(effect, reason);
-            if (isNew) {
-                log.warn("{}", failure);
-            }
+    synchronized void failed(String reason) {
+        String message = "%s, because the store is away: %s".formatted(effect, reason);
+        if (hasLastStepSucceeded && !isSilentFor(SILENCE)) {
+            log.info("{}; retrying", reason); // a single quick failure is often only a stale connection
+        } else if (!message.equals(failureMessage)) {
+            log.atLevel(hasWarned ? Level.INFO : Level.WARN).log(StoreStatus.RETRYING, message);
+            hasWarned = true;
+            failureMessage = message;
         }
-        hasFailed = true;
+        hasLastStepSucceeded = false;
     }
 
-    void succeeded() {
-        hasFailed = false;
-        failure = null;
+    synchronized void succeeded() {
+        hasLastStepSucceeded = true;
+        hasWarned = false;
+        failureMessage = null;
     }
 
     /** See {@link StoreStatus#outage}. */
     @Nullable
     String outage() {
-        String known = failure;
-        if (known != null || !isSilentFor(patience)) {
-            return known;
+        String failure = failureMessage;
+        if (failure != null || !isSilentFor(maxSilence)) {
+            return failure;
         }
         warnOfSilence();
-        return silence;
+        return silenceMessage;
     }
 
     /** The loop cannot log this itself, because it hangs. */
     private synchronized void warnOfSilence() {
         long now = nanoTime.getAsLong();
-        if (warnedOf != waitingSince && (now - warnAt >= 0 || isSilentFor(LONG_SILENCE))) {
-            warnedOf = waitingSince;
-            warnAt = now + SILENCE_WARNINGS.toNanos();
-            log.warn("{}", silence);
+        if (!hasWarned && (now - nextSilenceWarningAt >= 0 || isSilentFor(LONG_SILENCE))) {
+            hasWarned = true;
+            nextSilenceWarningAt = now + SILENCE_WARNING_INTERVAL.toNanos();
+            log.warn("{}", silenceMessage);
         }
     }
 
     private boolean isSilentFor(Duration time) {
         long since = waitingSince;
-        return since != NOT_WAITING && nanoTime.getAsLong() - since > time.toNanos();
+        if (since == NOT_WAITING) {
+            return false;
+        }
+        long now = nanoTime.getAsLong();
+        return now - since > GRACE_NANOS
+                && now - noticeSlowWait(since, now) > GRACE_NANOS
+                && now - since > time.toNanos();
+    }
+
+    /** Returns when this wait was first noticed. */
+    private synchronized long noticeSlowWait(long since, long now) {
+        if (slowWaitSince != since) {
+            slowWaitSince = since;
+            slowWaitNoticedAt = now;
+        }
+        return slowWaitNoticedAt;
     }
 }

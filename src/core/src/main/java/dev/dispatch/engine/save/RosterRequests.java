@@ -1,11 +1,9 @@
 package dev.dispatch.engine.save;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +12,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +34,10 @@ public final class RosterRequests {
     /** A wait ends when no answer has arrived for this time. */
     private static final long QUIET_MILLIS = 100;
 
-    /** Hazelcast would wait 5 s for a backup that has moved. The pause doubles with each repetition, because a huge roster is slow. */
+    /**
+     * A late request is sent again after this time, because Hazelcast would wait 5 s for a backup that has moved. Further repetitions back off,
+     * because a huge roster is simply slow.
+     */
     private static final long FIRST_REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A request that the loop has not repeated for this time is no longer of interest. */
@@ -44,7 +45,7 @@ public final class RosterRequests {
 
     private static final Logger log = LoggerFactory.getLogger(RosterRequests.class);
 
-    /** Equal requests share a late answer. */
+    /** A command for a roster. If its answer is late, the next equal request gets that answer. */
     public record Request<R>(RosterId roster, EntryProcessor<Integer, Roster, ? extends @Nullable R> command) {}
 
     /**
@@ -56,8 +57,8 @@ public final class RosterRequests {
 
     private record Pending(CompletableFuture<?> answer, long firstSentAt, long repeatAt, long askedAt) {}
 
-    private final KindRosters rosters;
-    private final Instances instances;
+    private final ServedRosters rosters;
+    private final Supplier<Permit> permit;
     private final OutageDetector outages;
     private final ErrorHandler failures;
     private final LongSupplier nanoTime;
@@ -67,22 +68,23 @@ public final class RosterRequests {
     private boolean isIncomplete;
 
     RosterRequests(
-            KindRosters rosters,
-            Instances instances,
+            ServedRosters rosters,
+            Supplier<Permit> permit,
             OutageDetector outages,
             ErrorHandler failures,
             LongSupplier nanoTime) {
         this.rosters = rosters;
-        this.instances = instances;
+        this.permit = permit;
         this.outages = outages;
         this.failures = failures;
         this.nanoTime = nanoTime;
     }
 
-    /** Begins a step of the loop. */
-    void reset() {
+    /** Must be called at the start of each step of the loop. */
+    void beginStep() {
         isIncomplete = false;
-        // By the step before, which may have been long
+        // The age counts up to the start of the previous step, because a long step gives the loop no chance to ask
+        // again
         late.values().removeIf(pending -> stepAt - pending.askedAt() > FORGET_NANOS);
         stepAt = nanoTime.getAsLong();
     }
@@ -90,10 +92,6 @@ public final class RosterRequests {
     /** Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer may have run. */
     boolean isIncomplete() {
         return isIncomplete;
-    }
-
-    Answers<RosterId, SaveLog.Summary> summarize(Set<RosterId> ids) {
-        return ask(new TreeSet<>(ids), id -> new Request<>(id, new SaveCommand.Summarize()));
     }
 
     /** Returns the answers that have arrived and are not null. */
@@ -104,8 +102,7 @@ public final class RosterRequests {
                 .given();
     }
 
-    /** Does not wait for the answer. */
-    void tell(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
+    void fireAndForget(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
         var unused = rosters.submit(id, command)
                 .whenCompleteAsync(
                         (answer, failure) -> {
@@ -119,9 +116,9 @@ public final class RosterRequests {
     /** Sends all requests before it waits for the first answer. Does not wait for a request that is already late. */
     public <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf) {
         outages.endWait();
-        long present = instances.permit().since();
+        long present = permit.get().since();
         if (present != since) {
-            late.clear(); // their backups may be lost
+            late.clear(); // an instance was lost, so these answers may lack the confirmation of a backup
             since = present;
         }
         Map<K, Request<R>> requests = new LinkedHashMap<>();

@@ -1,15 +1,12 @@
 package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
-import dev.dispatch.engine.sql.Connections;
 import dev.dispatch.engine.sql.StoreException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -30,38 +27,28 @@ public abstract class StoreLoop {
     private static final long JOIN_MILLIS = 50;
     static final long MIN_BACKOFF_MILLIS = 500;
 
-    private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     /** How long a stop waits for the last save after its latest progress. */
-    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
     private static final Logger log = LoggerFactory.getLogger(StoreLoop.class);
 
-    private final StoreTable table;
-    final KindRosters rosters = new KindRosters();
+    final ServedRosters rosters = new ServedRosters();
     final LostRowCheck lostRows;
+    final TableMaintenance maintenance;
     final StoreStatus status;
     final InstantSource clock;
     final LongSupplier nanoTime;
     private final ErrorHandler failures;
     private final Thread thread = new Thread(this::run, "worker-store");
     private long backoffMillis;
-    private boolean isOpen;
-    private boolean isSuspect = true;
-    private boolean hasLostRows;
-
-    private long checkedAt;
-
-    private volatile long progressAt;
-
+    private volatile long stopTimeoutFrom;
     private volatile boolean isStopping;
-
-    private volatile boolean isHurried;
+    private volatile boolean isWakeUpRequested;
     private volatile Runnable wake = () -> LockSupport.unpark(thread);
 
     StoreLoop(StoreTable table, StoreStatus status, ErrorHandler failures, InstantSource clock, LongSupplier nanoTime) {
-        this.table = table;
         this.lostRows = new LostRowCheck(table, rosters, clock);
+        this.maintenance = new TableMaintenance(table, lostRows, clock, nanoTime);
         this.status = status;
         this.failures = failures;
         this.clock = clock;
@@ -77,8 +64,7 @@ public abstract class StoreLoop {
      */
     public void open() {
         try {
-            table.open();
-            isOpen = true;
+            maintenance.open();
         } catch (StoreException e) {
             if (e.isPermanent()) {
                 throw new StartRefusedException(String.valueOf(e.getMessage()));
@@ -93,20 +79,20 @@ public abstract class StoreLoop {
         thread.start();
     }
 
-    /** Has the loop load and save the rosters of these kinds. The map may grow later. */
+    /** Sets the kinds whose rosters the loop loads and saves. The map may grow later. */
     public void serve(Map<String, Rosters> kinds) {
-        rosters.kinds = kinds;
+        rosters.serve(kinds);
         wake.run();
     }
 
-    /** Has a simulator take the place of the thread. It calls {@link #step} soon after each call of {@code stepSoon}. */
+    /** Lets a simulator take the place of the thread. The simulator calls {@link #step} soon after each call of {@code stepSoon}. */
     public void simulate(Runnable stepSoon) {
         wake = stepSoon;
     }
 
     /** Ends the present or next pause, unless that is a backoff. Any thread may call it. */
-    final void hurry() {
-        isHurried = true;
+    final void wakeUp() {
+        isWakeUpRequested = true;
         if (status.failure() == null) {
             wake.run();
         }
@@ -117,16 +103,16 @@ public abstract class StoreLoop {
     }
 
     /**
-     * Saves the rest, and ends the thread. Gives up 15 s after the call, or after the last {@link #extendStop}.
+     * Saves the remaining changes, and ends the thread. Gives up 15 s after the call, or after the last {@link #extendStopTimeout}.
      *
      * @param othersStay whether another instance is known to keep what is not saved in time
      */
     public void stop(BooleanSupplier othersStay) {
-        progressAt = nanoTime.getAsLong();
+        stopTimeoutFrom = nanoTime.getAsLong();
         isStopping = true;
         LockSupport.unpark(thread);
         try {
-            while (thread.isAlive() && nanoTime.getAsLong() - progressAt < FLUSH_TIMEOUT.toNanos()) {
+            while (thread.isAlive() && nanoTime.getAsLong() - stopTimeoutFrom < STOP_TIMEOUT.toNanos()) {
                 thread.join(JOIN_MILLIS);
             }
         } catch (InterruptedException e) {
@@ -138,7 +124,7 @@ public abstract class StoreLoop {
                     .log(
                             "Could not save the last changes ({}) within {} s; {}",
                             status.unsaved(),
-                            FLUSH_TIMEOUT.toSeconds(),
+                            STOP_TIMEOUT.toSeconds(),
                             Terms.of(
                                     isKept
                                             ? "the remaining instances save them"
@@ -155,10 +141,10 @@ public abstract class StoreLoop {
     private void run() {
         long pause = 0;
         while (pause != DONE && !Thread.currentThread().isInterrupted()) {
-            // A wait within the last step may have used up the permit of a wake-up call
+            // unpark() alone is not enough, because a wait within the last step may have consumed it
             LockSupport.parkNanos(
-                    isHurried && backoffMillis == 0 && !isStopping ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
-            isHurried = false;
+                    isWakeUpRequested && backoffMillis == 0 && !isStopping ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
+            isWakeUpRequested = false;
             pause = Thread.currentThread().isInterrupted() ? DONE : step(isStopping);
         }
     }
@@ -171,83 +157,45 @@ public abstract class StoreLoop {
      */
     public long step(boolean isLast) {
         try {
-            isSuspect |= isLast; // somebody may have deleted the file just before
+            if (isLast) {
+                maintenance.request(); // somebody may have just deleted the file of the store
+            }
             long pause = loadAndSave(isLast);
             backoffMillis = 0;
             return pause;
         } catch (StoreException e) {
-            table.database().reconnectAfter(e);
-            isOpen = false;
-            backoffMillis = backOff(e, backoffMillis);
-            if (!Thread.currentThread().isInterrupted()) { // else the stop no longer waits, and has said so
+            maintenance.reconnectAfter(e);
+            backoffMillis = nextBackoff(backoffMillis);
+            if (!Thread.currentThread().isInterrupted()) { // after abort(), a failure is expected
                 status.failed(String.valueOf(e.getMessage()));
             }
         } catch (RuntimeException | Error e) {
             backoffMillis = MIN_BACKOFF_MILLIS;
             failures.handleError(e);
         }
-        isSuspect = true;
+        maintenance.request();
         if (!isLast) {
             return backoffMillis;
         }
-        return !hasLostRows && mayStopUnsaved() ? DONE : MIN_BACKOFF_MILLIS;
+        return !maintenance.hasLostRows() && maySkipLastSave() ? DONE : MIN_BACKOFF_MILLIS;
     }
 
-    /** Returns what {@link #step} does. */
+    /** The work of one {@link #step}, with the same parameter and result. */
     abstract long loadAndSave(boolean isLast);
 
     /** Returns the pause after a failure of the store, in milliseconds; {@code last} is 0 if the step before has succeeded. */
-    abstract long backOff(StoreException failure, long last);
+    abstract long nextBackoff(long last);
 
-    /** Whether a stop loses nothing although its last save has failed. */
-    abstract boolean mayStopUnsaved();
-
-    /** Whether the last step has failed, or this one is the last. */
-    final boolean isSuspect() {
-        return isSuspect;
-    }
-
-    final boolean isCheckDue() {
-        return isSuspect || nanoTime.getAsLong() - checkedAt >= CHECK_NANOS;
-    }
-
-    /** The rosters to save whole, and whether lost rows are the reason. */
-    record Repairs(Set<RosterId> rosters, boolean areLost) {}
-
-    /** Maintains the table, and checks that the store still has what was saved. */
-    final Repairs check(Set<RosterId> own, Set<RosterId> loaded) {
-        long start = nanoTime.getAsLong();
-        if (table.database().dataSource instanceof Connections connections) {
-            connections.maintain(() -> table.createsFile(own), () -> {
-                hasLostRows = true;
-                isOpen = false;
-            });
-        }
-        if (!isOpen) {
-            table.open();
-            isOpen = true;
-        }
-        Set<RosterId> outdated = table.maintain(loaded, clock.millis());
-        if (lostRows.hasLostRows(loaded)) {
-            log.warn("{} has lost rows; saving all again", table.database().place);
-            hasLostRows = true;
-        }
-        checkedAt = start;
-        isSuspect = false;
-        if (hasLostRows && !loaded.isEmpty()) {
-            hasLostRows = false;
-            return new Repairs(loaded, true);
-        }
-        return new Repairs(outdated, false);
-    }
+    /** Whether a shutdown would lose nothing if it gave up on a last save that fails. */
+    abstract boolean maySkipLastSave();
 
     final void recordProgress() {
-        status.keptUp(nanoTime.getAsLong());
+        status.recordProgress(nanoTime.getAsLong());
     }
 
-    /** Has a stop wait longer, because its last save makes progress. */
-    final void extendStop() {
-        progressAt = nanoTime.getAsLong();
+    /** Restarts the timeout of {@link #stop}, because the last save makes progress. */
+    final void extendStopTimeout() {
+        stopTimeoutFrom = nanoTime.getAsLong();
     }
 
     static void logRejection(StoreTable table, StoreTable.Row row, String reason) {

@@ -7,19 +7,21 @@ import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.util.StringUtils;
 
 /** How far this instance's store is behind, and whether it answers. Thread-safe. */
 public final class StoreStatus {
     /** Shorter troubles are normal, such as a restart of the database, or the time to save a huge batch. */
     public static final Duration TOLERANCE = Duration.ofSeconds(30);
 
+    static final String RETRYING = "{}; retrying. Unsaved changes stay in memory";
+
     private static final Logger log = LoggerFactory.getLogger(StoreStatus.class);
 
-    /** The end of a roster's changes at some time. */
+    /** The position of a roster's last change at some time. Until the store reaches that position, a change is at least this old. */
     private record Sample(long end, long at) {}
 
     /** The changes of a roster after the position {@code saved}. */
@@ -27,11 +29,11 @@ public final class StoreStatus {
 
     private final Runnable errors;
     private Map<Object, Sample> samples = new HashMap<>();
-    private volatile Supplier<@Nullable String> outage = () -> null;
+    private volatile @Nullable OutageDetector outages;
     private volatile long unsaved;
     private volatile int rejected;
     private volatile long unsavedSince = Long.MIN_VALUE;
-    private volatile long keptUpAt = Long.MIN_VALUE;
+    private volatile long progressAt = Long.MIN_VALUE;
     private volatile @Nullable String failure;
     private volatile long failingSince;
 
@@ -62,13 +64,13 @@ public final class StoreStatus {
     }
 
     public boolean isSafe(long now) {
-        boolean behind = isLongAgo(unsavedSince, now) || isLongAgo(keptUpAt, now);
+        boolean behind = isLongAgo(unsavedSince, now) || isLongAgo(progressAt, now);
         return !behind && rejected == 0 && (failure == null || now - failingSince <= TOLERANCE.toNanos());
     }
 
     /** Whether the store answers, and has made progress lately. */
     public boolean isProgressing(long now) {
-        return failure == null && !isLongAgo(keptUpAt, now);
+        return failure == null && !isLongAgo(progressAt, now);
     }
 
     private static boolean isLongAgo(long time, long now) {
@@ -98,11 +100,13 @@ public final class StoreStatus {
 
     /** Says why the store of an application is away, and what that means for calls; null while it answers. */
     public @Nullable String outage() {
-        return outage.get();
+        OutageDetector detector = outages;
+        return detector == null ? null : detector.outage();
     }
 
-    void watch(OutageDetector detector) {
-        outage = detector::outage;
+    /** Only an application has a detector. It is told of each success and failure, and decides which failures are worth a warning. */
+    void setOutageDetector(OutageDetector detector) {
+        outages = detector;
     }
 
     void report(Map<?, UnsavedChanges> rosters, int rejectedRows, long now) {
@@ -146,25 +150,34 @@ public final class StoreStatus {
         unsavedSince = next.values().stream().mapToLong(Sample::at).min().orElse(Long.MIN_VALUE);
     }
 
-    /** From the first call on, the store is behind unless the next one follows in time: a thread that hangs reports nothing else. */
-    void keptUp(long now) {
-        keptUpAt = now;
+    /** The heartbeat of the loop. A loop that hangs reports no failure, so the store counts as behind when these calls stop. */
+    void recordProgress(long now) {
+        progressAt = now;
     }
 
     void succeeded() {
+        OutageDetector detector = outages;
+        if (detector != null) {
+            detector.succeeded();
+        }
         if (failure != null) {
-            log.info("The store answers again; saving {} changes", unsaved);
+            log.info("The store answers again");
             failure = null;
         }
     }
 
-    public void failed(String reason) {
+    public void failed(String message) {
+        // Drivers end their messages with a period, but other texts continue this one
+        String reason = StringUtils.trimTrailingCharacter(message, '.');
         errors.run();
         if (failure == null) {
             failingSince = System.nanoTime();
         }
-        if (!reason.equals(failure)) {
-            log.warn("{}; retrying. Unsaved changes stay in memory", reason);
+        OutageDetector detector = outages;
+        if (detector != null) {
+            detector.failed(reason);
+        } else if (!reason.equals(failure)) {
+            log.warn(RETRYING, reason);
         }
         failure = reason;
     }

@@ -3,12 +3,13 @@ package dev.dispatch.engine.save;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
 import java.util.Optional;
 import java.util.Set;
 
 /** The table that a {@link StoreLoop} loads and saves. Only that loop calls it. Every method can throw a {@link StoreException}. */
 public interface StoreTable {
-    /** The row of an ended worker counts, and is loaded, for this long. No late command, save or merge needs an older one. */
+    /** How long after its end a worker is still loaded, as a tombstone. No late command, save or merge needs an older tombstone. */
     long ENDS_MILLIS = 3_600_000;
 
     /** A worker with its place in a table. */
@@ -23,7 +24,7 @@ public interface StoreTable {
      * Does periodic work, once a second and after each failure.
      *
      * @param loaded the rosters that this instance owns and has loaded
-     * @return those of them to save whole
+     * @return the loaded rosters that need a full save
      */
     Set<RosterId> maintain(Set<RosterId> loaded, long now);
 

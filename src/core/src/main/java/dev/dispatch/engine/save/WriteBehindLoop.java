@@ -3,7 +3,6 @@ package dev.dispatch.engine.save;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.sql.StoreException;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,7 +17,7 @@ public final class WriteBehindLoop extends StoreLoop {
     private static final long PAUSE_IF_AWAITED_MILLIS = 20;
     private static final long MAX_BACKOFF_MILLIS = 4_000;
 
-    private final StoredRosters stored;
+    private final WriteBehindRosters stored;
     private volatile boolean isAwaited;
     private boolean isRestoringRows;
 
@@ -29,7 +28,7 @@ public final class WriteBehindLoop extends StoreLoop {
             InstantSource clock,
             LongSupplier nanoTime) {
         super(table, status, failures, clock, nanoTime);
-        this.stored = new StoredRosters(table, rosters, lostRows, clock, this::recordProgress);
+        this.stored = new WriteBehindRosters(table, rosters, lostRows, clock, this::recordProgress);
     }
 
     /** {@code isAwaited} says whether callers wait for the store. */
@@ -44,10 +43,10 @@ public final class WriteBehindLoop extends StoreLoop {
         Set<RosterId> own = rosters.own();
         Map<RosterId, UnsavedChanges> unsaved = stored.findUnsaved(own, 0);
         status.report(unsaved, stored.retain(unsaved.keySet()), start);
-        if (isCheckDue()) {
-            Repairs repairs = check(own, unsaved.keySet());
-            stored.stale.addAll(repairs.rosters());
-            isRestoringRows |= repairs.areLost();
+        if (maintenance.isDue()) {
+            TableMaintenance.FullSaves fullSaves = maintenance.run(own, unsaved.keySet());
+            stored.requireFullSave(fullSaves.rosters());
+            isRestoringRows |= fullSaves.areForLostRows();
         }
         Set<RosterId> missing = new HashSet<>(own);
         missing.removeAll(unsaved.keySet());
@@ -56,8 +55,8 @@ public final class WriteBehindLoop extends StoreLoop {
             stored.load(missing, this::isStopping);
         }
         stored.retryRejected(isLast);
-        boolean hasMore = stored.saveNext(unsaved, this::isCheckDue);
-        isRestoringRows &= !stored.stale.isEmpty();
+        boolean hasMore = stored.saveNext(unsaved, maintenance::isDue);
+        isRestoringRows &= stored.hasPendingFullSaves();
         status.succeeded();
         recordProgress();
         if (hasMore) {
@@ -70,13 +69,13 @@ public final class WriteBehindLoop extends StoreLoop {
     }
 
     @Override
-    long backOff(StoreException failure, long last) {
+    long nextBackoff(long last) {
         return Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * last));
     }
 
-    /** A cold start replays turns. */
+    /** The turns of heroes need no save, because a cold start replays them. */
     @Override
-    boolean mayStopUnsaved() {
+    boolean maySkipLastSave() {
         return status.unsaved() == 0 && !isRestoringRows;
     }
 }

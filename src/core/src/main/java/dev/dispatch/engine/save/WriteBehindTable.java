@@ -11,13 +11,13 @@ import java.util.function.ToIntFunction;
 /** The table of a {@link WriteBehindLoop}. A cold start replays turns, and a late or repeated save is harmless. */
 public interface WriteBehindTable extends StoreTable {
 
-    /** Positions of an earlier roster are lower: a roster has fewer changes than this per millisecond. */
+    /** A loaded roster numbers its changes from the time multiplied by this factor, so they come after all changes of an earlier copy. */
     long POSITIONS_PER_MILLI = 1_000;
 
     /** Builds rosters, and passes them on in any portions and threads. The receiver returns how many workers it has restored. */
     void load(Set<RosterId> rosters, long now, ToIntFunction<Map<RosterId, Roster>> receiver);
 
-    /** See {@link Database#save}. */
+    /** Saves the latest state of each name. Returns the rows that the database rejects, with the reasons; all other rows are saved. */
     Map<Row, String> save(Map<RosterId, List<WorkerSnapshot>> workers);
 
     /**

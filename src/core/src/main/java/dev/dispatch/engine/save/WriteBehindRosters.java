@@ -32,37 +32,37 @@ import org.slf4j.LoggerFactory;
  * Loads and saves the rosters of a {@link WriteBehindLoop}. Round trips to the database and to other instances grow with the number of rows, not
  * with that of rosters. Not thread-safe.
  */
-final class StoredRosters {
+final class WriteBehindRosters {
     private static final long RETRY_MILLIS = 60_000;
 
     /** Bounds the memory if the store rejects the ends of all workers. */
     private static final int MAX_REJECTED_ENDS = 100_000;
 
-    private static final Logger log = LoggerFactory.getLogger(StoredRosters.class);
+    private static final Logger log = LoggerFactory.getLogger(WriteBehindRosters.class);
 
     private record Name(RosterId roster, String worker) {}
 
     private final WriteBehindTable table;
-    private final KindRosters rosters;
+    private final ServedRosters rosters;
     private final LostRowCheck lostRows;
     private final InstantSource clock;
     private final Runnable progress;
 
-    /** Workers and ends that the store rejects. */
+    /** The living and ended workers that the store rejects. */
     private final Map<Name, WorkerSnapshot> rejected = new HashMap<>();
 
     private long retriedAt;
 
-    /** Rosters to save whole, although they list their changes. */
-    final Set<RosterId> stale = new HashSet<>();
+    /** Rosters that need a full save because of the store, such as after it has lost rows. */
+    private final Set<RosterId> pendingFullSaves = new HashSet<>();
 
-    /** Rosters take turns: the next batch begins after this one. */
+    /** Rosters are saved round-robin. The next batch begins after this roster. */
     private RosterId cursor = new RosterId("", -1);
 
     /** Calls {@code progress} after each batch. */
-    StoredRosters(
+    WriteBehindRosters(
             WriteBehindTable table,
-            KindRosters rosters,
+            ServedRosters rosters,
             LostRowCheck lostRows,
             InstantSource clock,
             Runnable progress) {
@@ -73,9 +73,17 @@ final class StoredRosters {
         this.progress = progress;
     }
 
-    /** At most so many unsaved changes of each roster. Rosters that are not loaded have no answer. */
+    void requireFullSave(Set<RosterId> ids) {
+        pendingFullSaves.addAll(ids);
+    }
+
+    boolean hasPendingFullSaves() {
+        return !pendingFullSaves.isEmpty();
+    }
+
+    /** Up to {@code limit} unsaved changes of each roster. Rosters that are not loaded have no answer. */
     Map<RosterId, UnsavedChanges> findUnsaved(Collection<RosterId> ids, int limit) {
-        Map<String, Set<Integer>> keys = KindRosters.keysByKind(ids);
+        Map<String, Set<Integer>> keys = ServedRosters.keysByKind(ids);
         Map<RosterId, UnsavedChanges> unsaved = new HashMap<>();
         askAll(keys, (kind, ofKind) -> rosters.of(kind).findUnsaved(ofKind, limit))
                 .forEach((kind, answer) ->
@@ -106,20 +114,20 @@ final class StoredRosters {
 
     /** Forgets the rosters that have moved away, and returns how many workers of the others the store rejects. */
     int retain(Set<RosterId> own) {
-        stale.retainAll(own);
+        pendingFullSaves.retainAll(own);
         rejected.keySet().removeIf(name -> !own.contains(name.roster()));
         return rejected.size();
     }
 
     /**
-     * Saves the next changes of own rosters, which have reported these. Ends after a batch if {@code isLate}.
+     * Saves the next part of the {@code reported} changes, in batches. It returns between two batches if {@code isLate} says so.
      *
-     * @return whether more can follow at once; not if no roster has recorded its save, as the next call would save the same
+     * @return whether to call again at once. False if no roster has recorded its save, because the next call would only repeat it
      */
     boolean saveNext(Map<RosterId, UnsavedChanges> reported, BooleanSupplier isLate) {
         Set<RosterId> whole = incomplete(reported);
-        whole.addAll(stale);
-        saveCopies(whole);
+        whole.addAll(pendingFullSaves);
+        saveFully(whole);
         boolean isRecorded = false;
         boolean hasMore = false;
         for (Iterator<List<RosterId>> batches = batches(reported).iterator(); batches.hasNext(); ) {
@@ -168,11 +176,11 @@ final class StoredRosters {
                 changed.put(id, changes.waiting());
             }
         });
-        return KindRosters.batches(changed, table.batchSize());
+        return ServedRosters.batches(changed, table.batchSize());
     }
 
-    /** Saves rosters whole. */
-    private void saveCopies(Set<RosterId> ids) {
+    /** Saves all workers of these rosters, whether they have changed or not. */
+    private void saveFully(Set<RosterId> ids) {
         Iterator<RosterId> rest = new TreeSet<>(ids).iterator();
         while (rest.hasNext()) {
             long now = clock.millis();
@@ -182,7 +190,7 @@ final class StoredRosters {
                 RosterId id = rest.next();
                 Roster roster = rosters.of(id.kind()).copy(id.key());
                 if (roster != null) {
-                    UnsavedChanges changes = withUnlisted(roster, stale.contains(id));
+                    UnsavedChanges changes = withUnlisted(roster, pendingFullSaves.contains(id));
                     batch.put(id, changes);
 
                     rows += changes.workers().size();
@@ -191,18 +199,18 @@ final class StoredRosters {
             writeChanges(batch);
             endMissing(batch, now);
             askAll(batch, (id, copy) -> markSaved(id, copy.upTo(), copy.incomplete()));
-            stale.removeAll(batch.keySet());
+            pendingFullSaves.removeAll(batch.keySet());
         }
     }
 
     /** All changes of a roster, after the living workers that the store may lack. */
-    private static UnsavedChanges withUnlisted(Roster roster, boolean isStale) {
+    private static UnsavedChanges withUnlisted(Roster roster, boolean isFullSave) {
         UnsavedChanges listed = roster.unsaved(Integer.MAX_VALUE);
-        Stream<WorkerSnapshot> unlisted = isStale || listed.incomplete() ? roster.living().stream() : Stream.empty();
+        Stream<WorkerSnapshot> unlisted = isFullSave || listed.incomplete() ? roster.living().stream() : Stream.empty();
         return listed.with(Stream.concat(unlisted, listed.workers().stream()).toList());
     }
 
-    /** A roster that has overflowed may not list all ends, and its copy has all living workers. */
+    /** A change log that has overflowed has forgotten which workers ended. So this ends each row whose worker is not in the full copy. */
     private void endMissing(Map<RosterId, UnsavedChanges> copies, long copiedAt) {
         copies.forEach((id, copy) -> {
             if (copy.overflowed()) {
@@ -227,8 +235,8 @@ final class StoredRosters {
     }
 
     private void write(Map<RosterId, List<WorkerSnapshot>> workers) {
-        // No crash may take back what is saved: an end is final, and a row ignores a namesake with an earlier time.
-        // This barrier reaches the backups after the changes
+        // The backups must have the changes before the store does, because a saved end or enlistment cannot be undone.
+        // This empty command reaches the backups after the changes, so its answer confirms them
         askAll(workers, (id, unused) -> markSaved(id, 0, false));
         Map<Row, String> rejections = table.save(workers);
         Set<Name> refused = new HashSet<>();

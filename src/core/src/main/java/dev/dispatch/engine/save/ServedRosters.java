@@ -16,11 +16,19 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The rosters of all kinds that a store serves. Thread-safe. */
-final class KindRosters {
+/** The rosters of all kinds that a {@link StoreLoop} loads and saves. Thread-safe. */
+final class ServedRosters {
 
-    /** May grow. */
-    volatile Map<String, Rosters> kinds = Map.of();
+    private volatile Map<String, Rosters> kinds = Map.of();
+
+    /** The caller may add kinds to the map later. */
+    void serve(Map<String, Rosters> kinds) {
+        this.kinds = kinds;
+    }
+
+    boolean hasKind(String kind) {
+        return kinds.containsKey(kind);
+    }
 
     Rosters of(String kind) {
         return Objects.requireNonNull(kinds.get(kind));

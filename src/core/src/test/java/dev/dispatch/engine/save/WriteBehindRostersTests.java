@@ -26,20 +26,20 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Saves that are written behind, in batches of ten rows. */
-class StoredRostersTests {
+class WriteBehindRostersTests {
     private final WriteBehindTable table = mock();
     private final Rosters heroes = mock();
-    private final KindRosters kinds = new KindRosters();
-    private final StoredRosters rosters =
-            new StoredRosters(table, kinds, mock(), InstantSource.fixed(Instant.EPOCH), () -> {});
+    private final ServedRosters kinds = new ServedRosters();
+    private final WriteBehindRosters rosters =
+            new WriteBehindRosters(table, kinds, mock(), InstantSource.fixed(Instant.EPOCH), () -> {});
 
     /** Of the two rosters. */
     private final long[] changed = new long[2];
 
     private final long[] saved = new long[2];
 
-    StoredRostersTests() {
-        kinds.kinds = Map.of("", heroes);
+    WriteBehindRostersTests() {
+        kinds.serve(Map.of("", heroes));
         when(table.batchSize()).thenReturn(10);
         when(heroes.own()).thenReturn(Set.of(0, 1));
         when(heroes.findUnsaved(any(), anyInt()))
