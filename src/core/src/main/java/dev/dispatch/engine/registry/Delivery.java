@@ -19,10 +19,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Sends copies of one command to a stored roster, until one copy is acknowledged. The roster deduplicates them. Only the caller's thread uses it. */
+/**
+ * Delivers one command to one stored roster. It sends the command again and again until it is acknowledged. Each such {@link Call} is a
+ * <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a delivery.
+ */
 final class Delivery {
 
-    /** The third copy arrives just after a silent store has begun to count as away. */
+    /** A silent store counts as away after 2 s. With this interval, the third copy learns that without much delay. */
     private static final Duration REPEAT_AFTER = Duration.ofMillis(1_100);
 
     /** Well after the caller has given up, and well before a roster forgets the command. */
@@ -31,7 +34,7 @@ final class Delivery {
     /** How soon a waiting caller notices that the gate or the owner has changed. */
     private static final long RECHECK_MILLIS = 50;
 
-    private static final Executor HERE = Runnable::run;
+    private static final Executor SAME_THREAD = Runnable::run;
 
     /** The call cannot be acknowledged. */
     static final class Failure extends Exception {
@@ -41,11 +44,11 @@ final class Delivery {
     }
 
     /**
-     * A reply with what has followed it.
+     * The reply of the owner, once the store or the other instances have confirmed it, or have failed to.
      *
-     * @param trouble why the store or the other instances have not confirmed the reply; else empty
+     * @param failure why the store or the other instances have not confirmed the reply; else empty
      */
-    private record Outcome(Call.Reply reply, String trouble) {}
+    private record Outcome(Call.Reply reply, String failure) {}
 
     private record Copy(
             long ticket, long since, long sentAt, Optional<Member> owner, CompletableFuture<Outcome> outcome) {}
@@ -59,9 +62,13 @@ final class Delivery {
     /** The copies without an outcome. A slow outcome of an earlier copy is as good as that of the last one. */
     private final Deque<Copy> open = new ArrayDeque<>();
 
+    /** The load of the roster that the copies name; 0 while it is unknown. It must not change once a copy may have run. */
     private long load;
 
-    /** Hazelcast does not resend a copy that may have run, because {@code fail.on.indeterminate.state} is set. */
+    /**
+     * The copies that were sent and not refused. A refused copy has not run earlier either, because
+     * {@code fail.on.indeterminate.state} keeps Hazelcast from resending it.
+     */
     private int copiesThatMayHaveRun;
 
     private int answer;
@@ -69,7 +76,9 @@ final class Delivery {
     /** The {@code nanoTime} before which no copy follows one that has failed. */
     private long retryAt;
 
-    private volatile String obstacle = "The cluster did not answer in time";
+    private volatile String waitReason = "The cluster did not answer in time";
+
+    private volatile boolean awaitsSave;
 
     Delivery(StoredCalls calls, int key, RosterCommand<Integer> command) {
         this.calls = calls;
@@ -108,20 +117,20 @@ final class Delivery {
                 client.instances().process(),
                 ticket));
         CompletionStage<Outcome> outcome =
-                client.rosters().submit(key, call).thenComposeAsync(reply -> confirm(reply, saved), HERE);
+                client.rosters().submit(key, call).thenComposeAsync(reply -> confirm(reply, saved), SAME_THREAD);
         open.add(new Copy(ticket, permit.since(), now, owner, outcome.toCompletableFuture()));
     }
 
     /** Runs on a thread of Hazelcast. */
     private CompletionStage<Outcome> confirm(Call.Reply reply, CompletableFuture<Acknowledgment> saved) {
         if (reply.status() == Call.Status.SAVING) {
-            obstacle = "The store has not confirmed the change in time";
+            waitReason = "The store has not confirmed the change in time";
+            awaitsSave = true;
             return saved.thenApply(acknowledgment -> new Outcome(reply, acknowledgment.rejection()));
         }
         if (reply.status() == Call.Status.NOT_DURABLE) {
             // An instance that is cut off from this one may still have the store, and go on without this change
-            return client.instances()
-                    .gate()
+            return client.gate()
                     .pingListed()
                     .thenApply(haveAnswered ->
                             new Outcome(reply, haveAnswered ? "" : "The store is away, and not all instances answer"));
@@ -169,7 +178,7 @@ final class Delivery {
         return switch (reply.status()) {
             case NOT_READY -> {
                 copiesThatMayHaveRun--;
-                obstacle = client.rosters().whyMissing;
+                waitReason = client.rosters().whyMissing;
                 yield false;
             }
             case OTHER_LOAD -> {
@@ -182,25 +191,26 @@ final class Delivery {
                 throw new Failure(reply.reason());
             }
             case SAVING -> {
-                if (!outcome.trouble().isEmpty()) {
+                if (!outcome.failure().isEmpty()) {
                     throw new WorkersUnavailableException(
-                            "The store rejects " + outcome.trouble() + "; the change is made, but only in memory",
+                            "The store rejects " + outcome.failure() + "; the change is made, but only in memory",
                             null);
                 }
                 yield true;
             }
             case REPLICATED, NOT_DURABLE -> {
-                obstacle = outcome.trouble().isEmpty() ? obstacle : outcome.trouble();
-                // A lost instance may have had the backup
-                yield outcome.trouble().isEmpty()
-                        && client.instances().permit().isGrantedSince(copy.since())
-                        && client.instances().areEnough();
+                waitReason = outcome.failure().isEmpty() ? waitReason : outcome.failure();
+                // If an instance was lost meanwhile, the change may have no backup
+                yield outcome.failure().isEmpty()
+                        && client.gate().permit().isGrantedSince(copy.since())
+                        && client.gate().hasEnoughInstances();
             }
         };
     }
 
     private void learnLoad(long present) throws Failure {
         calls.loads.put(key, present);
+        awaitsSave = false;
         if (load == 0) {
             // No roster runs a copy that names no load, so it does not matter what became of the others
             close();
@@ -220,9 +230,14 @@ final class Delivery {
         return copiesThatMayHaveRun > 0;
     }
 
+    /** Whether the owner has run the command, and has promised an acknowledgment after its next save. */
+    boolean awaitsSave() {
+        return awaitsSave;
+    }
+
     /** Why the call is not acknowledged yet. */
-    String obstacle() {
-        return obstacle;
+    String waitReason() {
+        return waitReason;
     }
 
     /** Gives up the copies without an outcome. */

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.registry;
 
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -23,7 +24,7 @@ public final class StoredCalls implements RosterAccess {
     final RosterClient client;
     final Acknowledgments acknowledgments;
 
-    /** The load of each roster, as its owner last told it. */
+    /** Caches the id of the present load of each roster, which each call must name. An owner corrects an outdated id in its reply. */
     final Map<Integer, Long> loads = new ConcurrentHashMap<>();
 
     public StoredCalls(String kind, RosterClient client, Acknowledgments acknowledgments) {
@@ -35,8 +36,8 @@ public final class StoredCalls implements RosterAccess {
     @Override
     public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
         long start = client.nanoTime().getAsLong();
-        Permit permit = client.awaitPermit(start, RosterClient.REFUSED);
-        client.requireWritable();
+        Permit permit = client.awaitPermit(start, InstanceGate.REFUSED);
+        client.gate().admitChange();
         List<Delivery> all = new ArrayList<>();
         commands.forEach((key, command) -> all.add(new Delivery(this, key, command)));
         try {
@@ -66,24 +67,28 @@ public final class StoredCalls implements RosterAccess {
     }
 
     private void repeat(List<Delivery> open, long start) throws Delivery.Failure {
-        Permit permit = client.instances().permit();
+        Permit permit = client.gate().permit();
         boolean isLate = client.nanoTime().getAsLong() - start > RosterClient.TIMEOUT.toNanos();
         if (permit.isDenied() || isLate) {
-            throw new Delivery.Failure(permit.isGranted() ? open.get(0).obstacle() : permit.reason());
+            throw new Delivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
         }
         if (Thread.currentThread().isInterrupted()) {
             throw new Delivery.Failure("Interrupted");
         }
         if (permit.isGranted()) {
-            if (!client.instances().areEnough()) {
-                throw new Delivery.Failure(client.instances().shortage());
+            if (!client.gate().hasEnoughInstances()) {
+                throw new Delivery.Failure(client.gate().shortage());
             }
             open.forEach(delivery -> delivery.sendIfDue(permit));
         }
     }
 
+    /** Tells the caller of a failed call what has become of its change. */
     private static String effect(List<Delivery> all) {
-        return all.stream().anyMatch(Delivery::mayHaveRun) ? RosterClient.UNKNOWN : RosterClient.REFUSED;
+        if (all.stream().allMatch(Delivery::awaitsSave)) {
+            return "this call has already run in memory and may still be saved, so " + InstanceGate.UNKNOWN;
+        }
+        return all.stream().anyMatch(Delivery::mayHaveRun) ? InstanceGate.UNKNOWN : InstanceGate.REFUSED;
     }
 
     @Override

@@ -73,7 +73,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
         outages = new OutageDetector(acknowledge, nanoTime);
         status.setOutageDetector(outages);
         nextReview = new Countdown(nanoTime);
-        requests = new RosterRequests(rosters, () -> instances().permit(), outages, failures, nanoTime);
+        requests = new RosterRequests(rosters, () -> instances().gate().permit(), outages, failures, nanoTime);
         owned = new OwnedRosters(rosters, requests, status, nanoTime);
         comparison = new MarkComparison(table, requests, nextReview, nanoTime);
         repair = new LostRowRepair(maintenance, requests, comparison);
@@ -138,7 +138,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
         while (loadedAsOf - start < 0
                 && !rosters.own().isEmpty()
                 && !isStopping()
-                && !instances().permit().isDenied()
+                && !instances().gate().permit().isDenied()
                 && status.isProgressing(nanoTime.getAsLong())
                 && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
@@ -171,7 +171,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
         if (maintenance.isRequested()) {
             comparison.requestWithin(0); // a save that has failed may have committed all the same
         }
-        Permit permit = instances().permit();
+        Permit permit = instances().gate().permit();
         if (!permit.isGranted()) {
             return standBy(isLast && permit.isDenied());
         }

@@ -4,8 +4,11 @@ import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.StoreException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +30,17 @@ public interface FencedTable extends StoreTable {
 
     /** The database refuses these rows. */
     record Rejected(Map<RosterId, List<Rejection>> rows) implements Outcome {}
+
+    @Override
+    default boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
+        if (next.enlistedAt() != old.enlistedAt()) {
+            return next.enlistedAt() > old.enlistedAt();
+        }
+        Comparator<WorkerSnapshot> byAge = Comparator.<WorkerSnapshot>comparingLong(
+                        worker -> WorkerEntry.of(worker).version())
+                .thenComparingInt(WorkerSnapshot::turns);
+        return old.lives() && (!next.lives() || byAge.compare(next, old) >= 0);
+    }
 
     /** The committed mark of each of these rosters; {@link Mark#NONE} if the store has none. */
     Map<RosterId, Mark> marks(Set<RosterId> rosters);

@@ -45,7 +45,7 @@ final class GroupCommit {
         Map<RosterId, Checkpoint> checkpoints = takeCheckpoints(ids, Map.of());
         while (!checkpoints.isEmpty()) {
             // If an instance was lost meanwhile, Hazelcast may have returned checkpoints that no backup has
-            Permit present = loop.instances().permit();
+            Permit present = loop.instances().gate().permit();
             if (!present.isGrantedSince(permit.since())) {
                 return false;
             }

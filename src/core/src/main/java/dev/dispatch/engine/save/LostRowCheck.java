@@ -7,7 +7,6 @@ import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.save.StoreTable.Row;
-import dev.dispatch.engine.sql.Database;
 import java.time.InstantSource;
 import java.util.Deque;
 import java.util.Set;
@@ -62,9 +61,8 @@ final class LostRowCheck {
         boolean isLost = false;
         if (canary != null && loaded.contains(canary.roster())) {
             WorkerSnapshot saved = canary.worker();
-            Database database = table.database();
             boolean isMissing = table.find(canary.roster(), saved.name())
-                    .map(row -> database.replaces(row, saved) && !database.replaces(saved, row))
+                    .map(row -> table.replaces(row, saved) && !table.replaces(saved, row))
                     .orElse(true);
             // The row of a worker that ended long ago proves nothing: it may be deleted at any time
             boolean isExpired = !saved.lives() && clock.millis() - saved.endedAt() > StoreTable.ENDS_MILLIS;

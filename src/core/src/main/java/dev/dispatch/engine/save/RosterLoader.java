@@ -54,7 +54,7 @@ final class RosterLoader {
     }
 
     private void install(Map<RosterId, WorkerRoster> filled, Permit permit) {
-        if (loop.isStopping() || !loop.instances().permit().isGrantedSince(permit.since())) {
+        if (loop.isStopping() || !loop.instances().gate().permit().isGrantedSince(permit.since())) {
             throw new CancellationException();
         }
         loop.recordProgress();

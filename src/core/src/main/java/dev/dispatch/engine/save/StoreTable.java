@@ -34,6 +34,9 @@ public interface StoreTable {
     /** How many rows to save at once. */
     int batchSize();
 
+    /** Whether {@code next} is at least as recent as {@code old}, so that a save may overwrite {@code old}. Both have the same name. */
+    boolean replaces(WorkerSnapshot old, WorkerSnapshot next);
+
     /** The latest worker of a name, alive or not. */
     Optional<WorkerSnapshot> find(RosterId roster, String name);
 }

@@ -1,7 +1,6 @@
 package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.sql.Connections;
 import dev.dispatch.engine.sql.StoreException;
 import java.time.InstantSource;
 import java.util.Set;
@@ -67,9 +66,7 @@ final class TableMaintenance {
     /** {@code own} are the rosters of this instance, and {@code loaded} is the part of them that is in memory. */
     FullSaves run(Set<RosterId> own, Set<RosterId> loaded) {
         long start = nanoTime.getAsLong();
-        if (table.database().dataSource instanceof Connections connections) {
-            connections.maintain(() -> table.createsFile(own), this::fileReplaced);
-        }
+        table.database().maintainConnections(() -> table.createsFile(own), this::fileReplaced);
         if (!isOpen) {
             open();
         }

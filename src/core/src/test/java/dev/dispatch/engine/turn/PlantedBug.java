@@ -149,10 +149,13 @@ enum PlantedBug {
                             : new Result(
                                     result.name(),
                                     present.token(),
+                                    present.turnKey(),
                                     result.state(),
                                     result.next(),
                                     result.failure(),
                                     result.outcome(),
+                                    0,
+                                    null,
                                     0));
         });
         return new Exchange(

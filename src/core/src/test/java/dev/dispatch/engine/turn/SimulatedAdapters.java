@@ -5,10 +5,10 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
@@ -47,13 +47,6 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         return new RosterClient(
                 rosters(),
                 instances(),
-                Stubs.of(
-                        RosterMerges.class,
-                        Map.of(
-                                "inProgress",
-                                none -> instance.merges.inProgress(),
-                                "started",
-                                none -> instance.merges.started)),
                 world.scenario.mode().properties,
                 world.time::nanos,
                 nanos -> instance.sleep(3 * TimeUnit.NANOSECONDS.toMillis(nanos))); // each retry takes real time
@@ -70,14 +63,25 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         methods.put("processes", none -> instance.processes);
         methods.put("present", none -> instance.processes);
         methods.put("isOutnumbered", none -> instance.merges.isOutnumbered());
-        methods.put("areEnough", none -> !instance.member.view.dataMembers().isEmpty());
-        methods.put("shortage", none -> "No instance holds data");
-        methods.put("permit", none -> instance.permit());
-        methods.put("gate", none -> instance.store().gate);
+        InstanceGate gate = gate();
+        methods.put("gate", none -> gate);
+        methods.put("permit", none -> gate.permit());
+        methods.put("areEnough", none -> gate.hasEnoughInstances());
         methods.put(
                 "clusterTime",
                 none -> instance.member.view.master().instance.clock.millis());
         return Stubs.of(Instances.class, methods);
+    }
+
+    private InstanceGate gate() {
+        InstanceGate gate =
+                new InstanceGate(1, () -> instance.member.view.dataMembers().size(), () -> Instance.State.ACTIVE);
+        if (world.scenario.hasStore()) {
+            gate.setPermitSource(instance.store());
+        }
+        gate.setFreezeCheck(instance::isSuspended);
+        gate.closeDuring(instance.merges);
+        return gate;
     }
 
     private Rosters rosters() {

@@ -85,7 +85,7 @@ final class SimulatedInstance {
         hazelcast = adapters.hazelcast();
         client = adapters.client();
         calls = store == null ? client : new StoredCalls(kind.name(), client, store.acknowledgments);
-        watch = new ClusterWatch(client, clock, this::isSuspended);
+        watch = new ClusterWatch(client, clock);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
         loop = new TurnLoop<>(
                 kind,

@@ -5,6 +5,7 @@ import dev.dispatch.engine.call.RelayedKind;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.cluster.PermitSource;
 import dev.dispatch.engine.membership.Heartbeat;
 import dev.dispatch.engine.membership.ListGate;
 import dev.dispatch.engine.membership.ListUpdater;
@@ -40,7 +41,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** What only an instance with a store has: the real commit loop, relay, gate and member list, connected to the models. */
-final class SimulatedStore implements LocalMember, Committer {
+final class SimulatedStore implements LocalMember, Committer, PermitSource {
 
     private static final long FLUSH_MILLIS = 15_000;
 
@@ -177,7 +178,18 @@ final class SimulatedStore implements LocalMember, Committer {
         }
     }
 
-    Permit permit() {
+    @Override
+    public void refresh() {
+        gate.refresh();
+    }
+
+    @Override
+    public CompletionStage<Boolean> pingListed() {
+        return gate.pingListed();
+    }
+
+    @Override
+    public Permit permit() {
         Permit permit = gate.permit();
         granted = permit.isGranted() ? permit : granted;
         return world.bug == PlantedBug.GATE_STAYS_OPEN ? granted : permit;

@@ -42,7 +42,7 @@ public final class Acknowledgments {
     private final AtomicLong lastTicket = new AtomicLong();
     private final Map<Long, CompletableFuture<Acknowledgment>> expected = new ConcurrentHashMap<>();
 
-    /** {@code network} has {@link #receive} called in another process, and does not wait for that. */
+    /** {@code network} passes acknowledgments to {@link #receive} in another process. It must not block. */
     public Acknowledgments(UUID process, BiConsumer<UUID, List<Acknowledgment>> network) {
         this.process = process;
         this.network = network;

@@ -17,7 +17,8 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
     private static final long serialVersionUID = 1;
 
     /**
-     * What the caller sends. A roster forgets commands at a load and after some time, so it could not deduplicate a copy that has missed either.
+     * What the caller sends. A roster forgets the ids of commands when it is loaded again, and also after some time. It could not deduplicate a
+     * copy that arrives after that, so it refuses a copy with another load or an expired deadline.
      *
      * @param load the {@linkplain SaveLog#load load} that the roster must come from
      * @param deadline in the time of the cluster
@@ -81,7 +82,7 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
         Committer owner = committer;
         if (owner == null
                 || !(entry.getValue() instanceof WorkerRoster roster)
-                || !isReady(roster, owner.instances().permit())) {
+                || !isReady(roster, owner.instances().gate().permit())) {
             return new Reply(Status.NOT_READY, 0, 0, "");
         }
         if (roster.saves().load() != request.load()) {
@@ -108,7 +109,7 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
         return ran(Status.SAVING, answer);
     }
 
-    /** Either the caller or the owner may be the first to know of a loss. */
+    /** The roster must have been compared since the last loss of an instance. The caller may know of that loss before the owner does. */
     private boolean isReady(WorkerRoster roster, Permit permit) {
         return permit.isGranted() && roster.isComparedIn(Math.max(permit.since(), request.since()));
     }

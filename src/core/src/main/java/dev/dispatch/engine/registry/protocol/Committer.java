@@ -16,10 +16,10 @@ public interface Committer {
     @Nullable
     String outage();
 
-    /** Has a roster join the next commit. */
+    /** Adds a roster to the next commit, and wakes the loop. */
     void requestSave(String kind, int roster);
 
-    /** Has the rows of the outbox applied now. */
+    /** Wakes the loop to apply the rows of the outbox. */
     void requestRelay();
 
     /** Null while the member has none. */

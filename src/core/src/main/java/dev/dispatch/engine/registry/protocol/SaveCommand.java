@@ -55,7 +55,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         }
     }
 
-    /** Answers the place of the {@link SaveLog.Comparison}; see {@link WorkerRoster#compare}. */
+    /** Answers the ordinal of the {@link SaveLog.Comparison}; see {@link WorkerRoster#compare}. */
     record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
