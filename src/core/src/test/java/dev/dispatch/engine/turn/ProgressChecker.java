@@ -120,7 +120,7 @@ final class ProgressChecker {
                 .allMatch(member -> member.isAlive && world.network.connects(instance, member.instance))) {
             return List.of(instance, view);
         }
-        if (!instance.client.isWritable() || instance.isSuspended()) {
+        if (!instance.client.gate().isOpen() || instance.isSuspended()) {
             return List.of(instance, instance.permit());
         }
         for (int key : world.keys) {

@@ -65,6 +65,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         methods.put("isOutnumbered", none -> instance.merges.isOutnumbered());
         InstanceGate gate = gate();
         methods.put("gate", none -> gate);
+        methods.put("shortage", none -> gate.shortage());
         methods.put("permit", none -> gate.permit());
         methods.put("areEnough", none -> gate.hasEnoughInstances());
         methods.put(
