@@ -65,7 +65,7 @@ final class DispatchHealthIndicator
         details.put("cluster", part.apply(cluster(engine.instances())));
         engine.storeStatus().ifPresent(store -> details.put("store", part.apply(store(store))));
         Map<String, Object> kinds = new LinkedHashMap<>();
-        engine.kinds().forEach((name, kind) -> kinds.put(name, part.apply(kind(kind.lateness()))));
+        engine.runningKinds().turnRunners().forEach((name, kind) -> kinds.put(name, part.apply(kind(kind.lateness()))));
         details.put("kinds", kinds);
         return status(statuses.stream().allMatch(Status.UP::equals))
                 .withDetails(details)

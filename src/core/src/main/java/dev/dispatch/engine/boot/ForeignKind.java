@@ -1,5 +1,6 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
@@ -8,7 +9,6 @@ import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.SettingNames;
 import dev.dispatch.engine.state.StateCodec;
-import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import java.time.InstantSource;
@@ -20,23 +20,25 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A kind whose Worker bean only other instances have. Its runner looks after the rosters here, and never takes a turn. */
+/** A kind whose Worker bean only other instances have. This instance loads and saves its share of the rosters, but takes no turns. */
 final class ForeignKind implements OutboxRelay.Kind {
     private static final int TIMEOUT_SECONDS = 2;
 
-    final KindRunner<?> runner;
+    final KindClient<?> client;
+    private final Rosters rosters;
 
     /** Whether an instance of the cluster still has the bean. */
     volatile boolean isDeployed;
 
     /** Starts nothing yet. */
-    ForeignKind(KindDirectory.Description kind, InstantSource clock) {
+    ForeignKind(KindDirectory.Description kind, Rosters rosters, InstantSource clock) {
+        this.rosters = rosters;
         String prefix = SettingNames.ofKind(kind.name()).toString();
         Binder settings = new Binder(new MapConfigurationPropertySource(Map.of(
                 prefix + ".timeout", kind.timeoutMillis() + "ms",
                 prefix + ".keep-ended", kind.keepEndedMillis() + "ms")));
         JsonMapper json = JsonMapper.shared();
-        runner = new KindRunner<>(
+        client = new KindClient<>(
                 new WorkerKind<>(
                         kind.name(),
                         () -> {
@@ -47,15 +49,14 @@ final class ForeignKind implements OutboxRelay.Kind {
                 clock);
     }
 
-    @Override
-    public Rosters rosters() {
-        return runner.relayed().rosters();
+    Rosters rosters() {
+        return rosters;
     }
 
     /** A kind that has left this cluster may have moved to another application, which needs its rows of the outbox. */
     @Override
     public boolean isWritable() {
-        return isDeployed && runner.relayed().isWritable();
+        return isDeployed && client.isWritable();
     }
 
     /** The row waits, because only the bean knows the schedule of the new state. */
@@ -66,7 +67,7 @@ final class ForeignKind implements OutboxRelay.Kind {
 
     /** Has the latest turns saved, and returns whether nothing is unsaved. It asks all rosters, because some may still move here. */
     boolean flush() {
-        Rosters rosters = rosters();
+
         if (!rosters.areStored()) {
             return true;
         }

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.boot.KindDirectory.Description;
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.registry.ClusterWatch;
-import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.worker.Workers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,13 +56,8 @@ final class ForeignKinds {
     }
 
     /** The kinds whose bean another instance has now. */
-    Stream<KindRunner<?>> deployed() {
-        return kinds.values().stream().filter(kind -> kind.isDeployed).map(kind -> kind.runner);
-    }
-
-    /** Also the kinds that have left the cluster. */
-    Stream<KindRunner<?>> all() {
-        return kinds.values().stream().map(kind -> kind.runner);
+    Stream<KindClient<?>> deployed() {
+        return kinds.values().stream().filter(kind -> kind.isDeployed).map(kind -> kind.client);
     }
 
     private void run() {
@@ -101,7 +96,7 @@ final class ForeignKinds {
 
     private void serve(Description description) {
         ForeignKind kind = kinds.computeIfAbsent(description.name(), name -> starter.apply(description));
-        stored.put(description, kind);
+        stored.put(description, kind.rosters(), kind);
         if (!kind.isDeployed) {
             log.info(
                     "Only other instances have the Worker bean {}; this one keeps its share of these workers, but takes none of their turns",
@@ -119,7 +114,7 @@ final class ForeignKinds {
             }
             log.info(
                     "No instance has the Worker bean {} any more; its workers wait",
-                    kind.runner.kind().name());
+                    kind.client.kind().name());
             kind.rosters().setServed(false);
             watch.wakeLoops();
         }

@@ -5,23 +5,19 @@ import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
-import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceAware;
-import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.membership.Questions;
+import dev.dispatch.engine.membership.InstanceQuery;
 import dev.dispatch.engine.turn.WorkerKind;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +26,6 @@ import org.slf4j.LoggerFactory;
  * kinds. Not thread-safe.
  */
 final class KindDirectory {
-    private static final String EXECUTOR = "kinds";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final Logger log = LoggerFactory.getLogger(KindDirectory.class);
@@ -48,27 +43,26 @@ final class KindDirectory {
     private record Answer(List<Description> kinds) {}
 
     private final Cluster cluster;
-    private final Instances instances;
-    private final Questions questions;
+
+    private final InstanceQuery<Answer> query;
     private final Answer own;
     private final Map<UUID, Answer> answers = new HashMap<>();
 
     /** Answers other instances from now on. */
-    KindDirectory(HazelcastInstance member, Instances instances, List<Description> own) {
+    KindDirectory(HazelcastInstance member, InstanceGate gate, List<Description> own) {
         this.cluster = member.getCluster();
-        this.instances = instances;
-        this.questions = new Questions(member, EXECUTOR, TIMEOUT);
+
         this.own = new Answer(own);
-        member.getUserContext().put(EXECUTOR, this);
+        // Until this instance has its permit, another cluster on the same database may still run one of its kinds
+        this.query = new InstanceQuery<>(
+                member, "kinds", TIMEOUT, () -> gate.permit().isGranted() ? this.own : null);
     }
 
     static void configure(Config config) {
-        config.addExecutorConfig(new ExecutorConfig(EXECUTOR, 1).setStatisticsEnabled(false));
+
         CompactType.register(
                 config,
                 List.of(
-                        new CompactType<>(
-                                "dispatch.kinds-question", new Question(), in -> new Question(), (out, question) -> {}),
                         recordType("dispatch.kinds-answer", Answer.class),
                         recordType("dispatch.kind", Description.class)));
     }
@@ -76,13 +70,13 @@ final class KindDirectory {
     /** Asks new members, and forgets those that have left. Returns false if an answer is still missing. */
     boolean refresh() {
         List<UUID> members = cluster.getMembers().stream()
-                .filter(member -> EmbeddedInstance.kinds(member).stream().anyMatch(this::isForeign))
+                .filter(member -> MemberKinds.of(member).stream().anyMatch(this::isForeign))
                 .map(Member::getUuid)
                 .toList();
         answers.keySet().retainAll(members);
         Map<UUID, CompletableFuture<Answer>> pending = members.stream()
                 .filter(member -> !answers.containsKey(member))
-                .collect(Collectors.toMap(member -> member, member -> questions.ask(member, new Question())));
+                .collect(Collectors.toMap(member -> member, member -> query.ask(member)));
         pending.forEach((member, answer) -> {
             try {
                 answers.put(member, answer.join());
@@ -104,21 +98,5 @@ final class KindDirectory {
 
     private boolean isForeign(String name) {
         return own.kinds().stream().noneMatch(kind -> kind.name().equals(name));
-    }
-
-    /** Runs at the member that is asked. */
-    private static final class Question implements Callable<@Nullable Answer>, HazelcastInstanceAware {
-        private @Nullable KindDirectory directory;
-
-        @Override
-        public void setHazelcastInstance(HazelcastInstance member) {
-            directory = (KindDirectory) member.getUserContext().get(EXECUTOR);
-        }
-
-        @Override
-        public @Nullable Answer call() {
-            // Until this instance may act, another cluster on the same database may still run one of its kinds
-            return directory != null && directory.instances.gate().permit().isGranted() ? directory.own : null;
-        }
     }
 }

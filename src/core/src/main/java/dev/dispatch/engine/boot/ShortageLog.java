@@ -8,14 +8,14 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.worker.Workers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 
-/** Logs when this instance may not act because too few instances are active. The gate logs all other reasons. */
+/** Logs when this instance may not act because too few instances are active. The member list logs its own reasons. */
 final class ShortageLog extends MembershipAdapter {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final Instances instances;
+    private volatile boolean isStarted;
     private boolean isLogged;
 
     ShortageLog(HazelcastInstance hazelcast, Instances instances) {
@@ -23,9 +23,9 @@ final class ShortageLog extends MembershipAdapter {
         hazelcast.getCluster().addMembershipListener(this);
     }
 
-    /** The engine sets the gate while the context starts. */
-    @EventListener(ContextRefreshedEvent.class)
-    void watchGate() {
+    /** Must follow the join. Before it, this instance holds no data but is not marked as joining, so it looks drained. */
+    void start() {
+        isStarted = true;
         instances.gate().subscribe(this::check);
         check();
     }
@@ -39,7 +39,8 @@ final class ShortageLog extends MembershipAdapter {
     @EventListener(Instance.class)
     synchronized void check() {
         Instance.State state = instances.self().state();
-        if (!instances.gate().permit().isGranted()
+        if (!isStarted
+                || !instances.gate().permit().isGranted()
                 || state == Instance.State.JOINING
                 || state == Instance.State.LEAVING) {
             return;

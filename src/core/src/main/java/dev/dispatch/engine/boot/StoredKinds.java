@@ -14,11 +14,11 @@ final class StoredKinds {
     private final Map<String, Rosters> rosters = new ConcurrentHashMap<>();
 
     /** Adds a kind, or updates its description. */
-    void put(KindDirectory.Description description, OutboxRelay.Kind kind) {
+    void put(KindDirectory.Description description, Rosters kindRosters, OutboxRelay.Kind kind) {
         keepEnded.put(description.name(), Duration.ofMillis(description.keepEndedMillis()));
         relayed.put(description.name(), kind);
         // Last, because the store finds a kind by its rosters
-        rosters.put(description.name(), kind.rosters());
+        rosters.put(description.name(), kindRosters);
     }
 
     void start(WorkerStore store) {

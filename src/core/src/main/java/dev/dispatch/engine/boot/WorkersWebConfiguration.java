@@ -50,7 +50,10 @@ class WorkersWebConfiguration {
                 path(settings),
                 access(settings),
                 traceUrl(settings),
-                new Kinds(engine::clusterKinds, engine.kinds()::containsKey, engine::strandedRosters),
+                new Kinds(
+                        engine::clusterKinds,
+                        engine.kinds()::containsKey,
+                        kind -> engine.runningKinds().strandedRosters(kind)),
                 engine::store,
                 engine::instances,
                 engine::overview);
@@ -58,7 +61,7 @@ class WorkersWebConfiguration {
     }
 
     private static ConsoleAccess access(Environment settings) {
-        Properties defaults = WorkersAutoConfiguration.releasedDefaults();
+        Properties defaults = EngineContext.releasedDefaults();
         String role = WorkersAutoConfiguration.bind(settings, ROLE, String.class)
                 .orElse(defaults.getProperty(ROLE, "DISPATCH"))
                 .strip();

@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks changes of a kind, and writes them to the outbox. Without one, a callback makes them. Thread-safe. */
-public final class KindOnCommit<S> implements OnCommit<S> {
+/**
+ * The implementation of {@link OnCommit} for one kind. It checks each change, and writes it to the outbox in the
+ * transaction of the caller. If that transaction cannot reach an outbox, a callback applies the change after the
+ * commit. Thread-safe.
+ */
+final class KindOnCommit<S> implements OnCommit<S> {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -37,40 +41,45 @@ public final class KindOnCommit<S> implements OnCommit<S> {
         this.clock = clock;
     }
 
-    public void use(OutboxWriter writer) {
+    void useOutbox(OutboxWriter writer) {
         outbox = writer;
     }
 
     @Override
     public void enlist(String name, S state) {
-        make(Operation.ENLIST, workers.newcomer(name, state), () -> workers.enlist(name, state));
+        submit(Operation.ENLIST, encode(name, state), () -> workers.enlist(name, state));
     }
 
     @Override
     public void put(String name, S state) {
-        make(Operation.PUT, workers.newcomer(name, state), () -> workers.put(name, state));
+        submit(Operation.PUT, encode(name, state), () -> workers.put(name, state));
     }
 
     @Override
     public void run(String name) {
-        make(Operation.RUN, stateless(name), () -> workers.run(name));
+        submit(Operation.RUN, nameOnly(name), () -> workers.run(name));
     }
 
     @Override
     public void terminate(String name) {
-        make(Operation.TERMINATE, stateless(name), () -> workers.terminate(name));
+        submit(Operation.TERMINATE, nameOnly(name), () -> workers.terminate(name));
     }
 
-    private Result stateless(String name) {
-        return Result.ofNew(workers.checked(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
+    private Result encode(String name, S state) {
+        return workers.encoder.newWorker(
+                name, state, clock.millis(), 0, workers.encoder.kind().trace());
     }
 
-    private void make(Operation operation, Result worker, Runnable plainCall) {
+    private Result nameOnly(String name) {
+        return Result.ofNew(workers.encoder.checkName(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
+    }
+
+    private void submit(Operation operation, Result worker, Runnable plainCall) {
         OutboxRow row =
                 new OutboxRow(0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), worker);
         boolean isFollowed = Transactions.isFollowed();
         if (isFollowed && (operation == Operation.ENLIST || operation == Operation.PUT)) {
-            workers.reserve(worker); // nothing can refuse it after the commit
+            workers.enlister.reserve(worker); // nothing can refuse it after the commit
         }
         OutboxWriter writer = outbox;
         if (writer != null && (isFollowed ? writer.add(row) : writer.addBehindOthers(row))) {
@@ -81,7 +90,7 @@ public final class KindOnCommit<S> implements OnCommit<S> {
             return;
         }
         if (operation == Operation.PUT) {
-            workers.requireReplaceable(worker.name());
+            workers.updater.requireReplaceable(worker.name());
         }
         if (writer != null && !hasWarnedOfCallback.getAndSet(true)) {
             log.warn(

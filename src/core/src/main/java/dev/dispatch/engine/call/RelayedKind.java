@@ -2,7 +2,6 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -11,17 +10,12 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 public record RelayedKind<S>(KindWorkers<S> workers, RosterClient client) implements OutboxRelay.Kind {
 
     @Override
-    public Rosters rosters() {
-        return client.rosters();
-    }
-
-    @Override
     public boolean isWritable() {
         return client.isWritable();
     }
 
     @Override
     public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row) {
-        return workers.replacement(worker, row);
+        return workers.updater.commands.forOutboxRow(worker, row);
     }
 }

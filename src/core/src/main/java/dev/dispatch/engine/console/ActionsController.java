@@ -1,6 +1,7 @@
 package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerName;
@@ -8,7 +9,6 @@ import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +46,7 @@ record ActionsController(Kinds kinds) {
             @JsonInclude(JsonInclude.Include.NON_DEFAULT) int skippedPaused) {}
 
     ServerResponse terminate(ServerRequest request) {
-        KindRunner<?> kind = kinds.of(request);
+        KindClient<?> kind = kinds.of(request);
         String name = Objects.requireNonNull(Kinds.withName(request).get("name"));
         if (change(request, kind, "terminate", WorkerSelection.named(List.of(WorkerName.withSpaces(name)))) == 0) {
             throw Kinds.noWorker(name);
@@ -66,7 +66,7 @@ record ActionsController(Kinds kinds) {
 
     ServerResponse steer(ServerRequest request) throws IOException {
         Http.parameters(request);
-        KindRunner<?> kind = kinds.of(request);
+        KindClient<?> kind = kinds.of(request);
         WorkerSelection selection = selection(body(request, MAX_BODY_BYTES));
         String action = request.pathVariable("action");
         // Counted first, because the turns change which workers match
@@ -83,7 +83,7 @@ record ActionsController(Kinds kinds) {
                 selection.names(), selection.search(), selection.enlistedUntil(), Kinds.filter("paused", null));
     }
 
-    private static int change(ServerRequest request, KindRunner<?> kind, String action, WorkerSelection selection) {
+    private static int change(ServerRequest request, KindClient<?> kind, String action, WorkerSelection selection) {
         UUID command = UUID.randomUUID();
         long now = System.currentTimeMillis();
         String subject = kind.kind().name() + ": " + describe(selection);
@@ -126,7 +126,7 @@ record ActionsController(Kinds kinds) {
     /** Replaces a state, unless it has changed since the person read it. */
     ServerResponse edit(ServerRequest request) throws IOException {
         Http.parameters(request);
-        KindRunner<?> kind = kinds.of(request);
+        KindClient<?> kind = kinds.of(request);
         if (!kinds.hasBean().test(kind.kind().name())) {
             throw new ResponseStatusException(
                     HttpStatus.UNPROCESSABLE_CONTENT,
@@ -161,7 +161,7 @@ record ActionsController(Kinds kinds) {
         throw new ResponseStatusException(HttpStatus.CONFLICT, "The worker takes a turn. Pause it, and save again");
     }
 
-    private static boolean edit(ServerRequest request, KindRunner<?> kind, WorkerSnapshot worker, String state) {
+    private static boolean edit(ServerRequest request, KindClient<?> kind, WorkerSnapshot worker, String state) {
         String change = "edited the state of '%s' of %s"
                 .formatted(worker.name(), kind.kind().name());
         try {

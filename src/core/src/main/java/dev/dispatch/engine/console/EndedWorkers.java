@@ -1,11 +1,11 @@
 package dev.dispatch.engine.console;
 
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.engine.turn.KindRunner;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -14,25 +14,25 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finds the finished and terminated workers of a kind. The store has all that the kind keeps. Rosters have the latest, also unsaved ones. */
-record EndedWorkers(KindRunner<?> runner, Optional<WorkerStore> store) {
+record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
     private static final Comparator<WorkerSnapshot> LATEST_FIRST =
             Comparator.comparingLong(WorkerSnapshot::endedAt).reversed().thenComparing(WorkerSnapshot::name);
 
     Optional<WorkerSnapshot> find(String name) {
-        int key = runner.rosters().key(name);
+        int key = client.rosters().key(name);
         return inRosters(Set.of(key), name)
                 .filter(ended -> ended.name().equals(name))
                 .findFirst()
-                .or(() -> store.flatMap(opened -> opened.findEnded(runner.kind().name(), key, name, since())));
+                .or(() -> store.flatMap(opened -> opened.findEnded(client.kind().name(), key, name, since())));
     }
 
     /** The latest first. */
     Roster.Slice page(PageRequest page) {
         if (store.isPresent()) {
-            return store.get().listEnded(runner.kind().name(), page.search(), since(), page.page(), page.size());
+            return store.get().listEnded(client.kind().name(), page.search(), since(), page.page(), page.size());
         }
         Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
-        List<WorkerSnapshot> all = inRosters(runner.rosters().keys(), page.search())
+        List<WorkerSnapshot> all = inRosters(client.rosters().keys(), page.search())
                 .filter(ended -> names.add(ended.name()))
                 .toList();
         return new Roster.Slice(
@@ -46,13 +46,13 @@ record EndedWorkers(KindRunner<?> runner, Optional<WorkerStore> store) {
 
     private Stream<WorkerSnapshot> inRosters(Set<Integer> keys, String search) {
         long since = since();
-        return runner.rosters().query(keys, new WorkerCommand.FindEnds(search)).values().stream()
+        return client.rosters().query(keys, new WorkerCommand.FindEnds(search)).values().stream()
                 .flatMap(slice -> slice.workers().stream())
                 .filter(ended -> ended.endedAt() >= since)
                 .sorted(LATEST_FIRST);
     }
 
     private long since() {
-        return System.currentTimeMillis() - runner.kind().settings().keepEnded().toMillis();
+        return System.currentTimeMillis() - client.kind().settings().keepEnded().toMillis();
     }
 }

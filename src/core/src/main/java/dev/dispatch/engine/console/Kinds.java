@@ -1,8 +1,8 @@
 package dev.dispatch.engine.console;
 
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerQuery.Filter.Condition;
-import dev.dispatch.engine.turn.KindRunner;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
@@ -24,16 +24,16 @@ import org.springframework.web.servlet.function.ServerRequest;
  * @param stranded the rosters of a kind whose owners lack its bean, each with the name of its owner
  */
 public record Kinds(
-        Supplier<Map<String, KindRunner<?>>> all,
+        Supplier<Map<String, KindClient<?>>> all,
         Predicate<String> hasBean,
         Function<String, Map<Integer, String>> stranded) {
-    KindRunner<?> of(ServerRequest request) {
+    KindClient<?> of(ServerRequest request) {
         String kind = request.pathVariable("kind");
-        KindRunner<?> runner = all.get().get(kind);
-        if (runner == null) {
+        KindClient<?> client = all.get().get(kind);
+        if (client == null) {
             throw new ResponseStatusException(HttpStatus.NOT_FOUND, "There are no workers of the kind '" + kind + "'");
         }
-        return runner;
+        return client;
     }
 
     /** The parameters of a request for one worker, with its {@code name}, which may be in the path. */

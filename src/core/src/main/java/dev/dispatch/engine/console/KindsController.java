@@ -1,11 +1,11 @@
 package dev.dispatch.engine.console;
 
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.history.Activity;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.Survey;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.engine.turn.WorkerSettings;
 import java.time.Instant;
 import java.util.Collection;
@@ -53,13 +53,13 @@ record KindsController(Kinds kinds) {
         return Http.json(kinds.all().get().values().stream().map(this::count).toList());
     }
 
-    private KindResource count(KindRunner<?> runner) {
-        Map<Integer, Survey> byKey = survey(runner, System.currentTimeMillis());
+    private KindResource count(KindClient<?> client) {
+        Map<Integer, Survey> byKey = survey(client, System.currentTimeMillis());
         Collection<Survey> rosters = byKey.values();
-        Map<Integer, String> stranded = kinds.stranded().apply(runner.kind().name());
-        WorkerSettings settings = runner.kind().settings();
+        Map<Integer, String> stranded = kinds.stranded().apply(client.kind().name());
+        WorkerSettings settings = client.kind().settings();
         return new KindResource(
-                runner.kind().name(),
+                client.kind().name(),
                 rosters.stream().mapToLong(Survey::workers).sum(),
                 rosters.stream().mapToLong(Survey::failing).sum(),
                 rosters.stream().mapToLong(Survey::paused).sum(),
@@ -83,8 +83,8 @@ record KindsController(Kinds kinds) {
                 Survey.causes(rosters).stream().map(SurveyResource.Cause::new).toList()));
     }
 
-    private static Map<Integer, Survey> survey(KindRunner<?> runner, long now) {
-        RosterAccess rosters = runner.rosters();
+    private static Map<Integer, Survey> survey(KindClient<?> client, long now) {
+        RosterAccess rosters = client.rosters();
         return rosters.query(rosters.keys(), new WorkerCommand.SurveyRoster(now));
     }
 }

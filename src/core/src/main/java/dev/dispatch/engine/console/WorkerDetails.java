@@ -1,10 +1,10 @@
 package dev.dispatch.engine.console;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.turn.KindRunner;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -60,7 +60,7 @@ record WorkerDetails(
     }
 
     static WorkerDetails of(
-            WorkerResource summary, WorkerSnapshot worker, KindRunner<?> kind, @Nullable String traceUrl) {
+            WorkerResource summary, WorkerSnapshot worker, KindClient<?> kind, @Nullable String traceUrl) {
         WorkerEntry entry = WorkerEntry.of(worker);
         String schedule = null;
         String unreadable = null;

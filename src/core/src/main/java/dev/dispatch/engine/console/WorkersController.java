@@ -1,5 +1,6 @@
 package dev.dispatch.engine.console;
 
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.PageRequest;
@@ -9,7 +10,6 @@ import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.engine.turn.KindRunner;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +36,7 @@ record WorkersController(
     }
 
     ServerResponse list(ServerRequest request) {
-        KindRunner<?> kind = kinds.of(request);
+        KindClient<?> kind = kinds.of(request);
         Map<String, String> parameters = Http.parameters(request, "page", "search", "size", "sort", "status", "cause");
         PageRequest page = PageRequest.of(parameters, WorkerEntry.SORT_KEYS, "Workers");
         if ("ended".equals(parameters.get("status"))) {
@@ -58,7 +58,7 @@ record WorkersController(
 
     /** Finds an ended worker only on request, since scripts take 404 for its end. */
     ServerResponse find(ServerRequest request) {
-        KindRunner<?> kind = kinds.of(request);
+        KindClient<?> kind = kinds.of(request);
         Map<String, String> parameters = Kinds.withName(request, "ended");
         String ended = parameters.getOrDefault("ended", "false");
         Assert.isTrue(ended.matches("true|false"), "ended must be true or false, not '" + ended + "'");

@@ -5,10 +5,8 @@ import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
-import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.config.MemberAttributeConfig;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.partition.Partition;
 import dev.dispatch.engine.cluster.AloneCheck;
 import dev.dispatch.engine.cluster.Instance;
@@ -31,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,8 +39,7 @@ import org.slf4j.LoggerFactory;
  * components of its public records are the fields of the API. Thread-safe.
  */
 public final class Overview {
-    private static final String EXECUTOR = "overview";
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(Overview.class);
 
     /**
@@ -109,7 +105,7 @@ public final class Overview {
 
     private final Cluster cluster;
     private final Set<Partition> partitions;
-    private final Questions questions;
+    private final InstanceQuery<Answer> query;
     private final Instances instances;
     private final AloneCheck alone;
     private final Optional<WorkerStore> store;
@@ -124,12 +120,12 @@ public final class Overview {
             Optional<MembershipService> membership) {
         this.cluster = hazelcast.getCluster();
         this.partitions = hazelcast.getPartitionService().getPartitions();
-        this.questions = new Questions(hazelcast, EXECUTOR, PATIENCE);
+
         this.instances = instances;
         this.alone = alone;
         this.store = store;
         this.membership = membership;
-        hazelcast.getUserContext().put(EXECUTOR, this);
+        this.query = new InstanceQuery<>(hazelcast, "overview", TIMEOUT, this::answer);
     }
 
     /** Adds the protocol, and what does not change while this instance runs. {@code version} is that of the application. */
@@ -142,15 +138,10 @@ public final class Overview {
         Optional.ofNullable(version).ifPresent(known -> attributes.setAttribute(MemberConfig.VERSION, known));
         Optional.ofNullable(Overview.class.getPackage().getImplementationVersion())
                 .ifPresent(known -> attributes.setAttribute(MemberConfig.DISPATCH_VERSION, known));
-        config.addExecutorConfig(new ExecutorConfig(EXECUTOR, 1).setStatisticsEnabled(false));
+
         CompactType.register(
                 config,
                 List.of(
-                        new CompactType<>(
-                                "dispatch.overview-question",
-                                new Question(),
-                                in -> new Question(),
-                                (out, question) -> {}),
                         recordType("dispatch.overview-answer", Answer.class),
                         recordType("dispatch.store-lag", Lag.class)));
     }
@@ -186,13 +177,10 @@ public final class Overview {
         if (member.localMember()) {
             return CompletableFuture.completedFuture(Optional.of(answer()));
         }
-        return questions
-                .ask(member.getUuid(), new Question())
-                .thenApply(Optional::of)
-                .exceptionally(failure -> {
-                    log.debug("{} did not answer", member, failure);
-                    return Optional.empty();
-                });
+        return query.ask(member.getUuid()).thenApply(Optional::of).exceptionally(failure -> {
+            log.debug("{} did not answer", member, failure);
+            return Optional.empty();
+        });
     }
 
     private Answer answer() {
@@ -237,20 +225,5 @@ public final class Overview {
     private static String text(InetSocketAddress address) {
         String ip = address.getAddress().getHostAddress();
         return (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + address.getPort();
-    }
-
-    /** Runs at the member that is asked. */
-    private static final class Question implements Callable<@Nullable Answer>, HazelcastInstanceAware {
-        private @Nullable Overview overview;
-
-        @Override
-        public void setHazelcastInstance(HazelcastInstance hazelcast) {
-            overview = (Overview) hazelcast.getUserContext().get(EXECUTOR);
-        }
-
-        @Override
-        public @Nullable Answer call() {
-            return overview == null ? null : overview.answer();
-        }
     }
 }

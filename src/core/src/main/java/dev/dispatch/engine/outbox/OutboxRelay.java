@@ -1,6 +1,5 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.ApplyOutbox;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
@@ -55,8 +54,6 @@ public final class OutboxRelay implements Relay {
 
     /** What the relay needs of a kind. */
     public interface Kind {
-
-        Rosters rosters();
 
         /** Whether this instance may change rosters now. */
         boolean isWritable();

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.testkit;
 
-import dev.dispatch.engine.boot.WorkersRegistrar;
+import dev.dispatch.engine.call.WorkersRegistrar;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.TestWorkers;
@@ -19,7 +19,7 @@ import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
-/** Adds the beans of {@link AutoConfigureTestWorkers}. With its clock in the context, {@link WorkersAutoConfiguration} starts no engine. */
+/** Adds the beans of {@link AutoConfigureTestWorkers}. With its clock in the context, the auto-configuration starts no engine. */
 public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar {
     private static final String CLOCK = "dispatchTestClock";
 
@@ -46,7 +46,7 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
             reader.registerBean(
                     WorkersRegistrar.class,
                     "dispatchTestWorkersRegistrar",
-                    () -> new WorkersRegistrar(TestWorkers.class, kind -> workers(kind, clock)));
+                    () -> new WorkersRegistrar(TestWorkers.class, kinds -> {}, kind -> workers(kind, clock)));
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.boot;
 
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.engine.turn.KindRunner;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Schedule;
@@ -75,7 +75,7 @@ class DeviceApplication {
     }
 
     static void terminateAll(ApplicationContext application) {
-        for (KindRunner<?> kind :
+        for (KindClient<?> kind :
                 application.getBean(WorkerEngine.class).kinds().values()) {
             kind.rosters().terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
         }

@@ -7,9 +7,10 @@ import static org.mockito.Mockito.mock;
 import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
 import dev.dispatch.engine.boot.KindDirectory.Description;
-import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.membership.InstanceQuery;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -42,8 +43,9 @@ class KindDirectoryTests {
     private KindDirectory start(Description kind) {
         Config config = new Config().setProperty("hazelcast.logging.type", "none");
         config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, kind.name());
+        InstanceQuery.configure(config);
         KindDirectory.configure(config);
         return new KindDirectory(
-                factory.newHazelcastInstance(config), mock(Instances.class, call -> permit), List.of(kind));
+                factory.newHazelcastInstance(config), mock(InstanceGate.class, call -> permit), List.of(kind));
     }
 }

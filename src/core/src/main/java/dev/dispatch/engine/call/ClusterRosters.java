@@ -1,5 +1,6 @@
-package dev.dispatch.engine.turn;
+package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
@@ -11,12 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
 final class ClusterRosters implements RosterAccess {
-    private record Connection(RosterAccess client, HeapBudget heap, BooleanSupplier isSuspended) {}
+    private record Connection(RosterAccess client, HeapBudget heap, InstanceGate gate) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -24,9 +24,9 @@ final class ClusterRosters implements RosterAccess {
     private volatile @Nullable Connection connection;
     private volatile @Nullable String refusal;
 
-    /** {@code isSuspended} says whether the others may have removed this instance, after a freeze. */
-    void open(RosterAccess client, HeapBudget heap, BooleanSupplier isSuspended) {
-        connection = new Connection(client, heap, isSuspended);
+    /** Accepts calls from now on. */
+    void open(RosterAccess client, HeapBudget heap, InstanceGate gate) {
+        connection = new Connection(client, heap, gate);
     }
 
     /** Refuses all further calls, with this message. */
@@ -77,11 +77,7 @@ final class ClusterRosters implements RosterAccess {
         changes.readLock().lock();
         try {
             Connection opened = connection();
-            if (opened.isSuspended().getAsBoolean()) {
-                // The merge would undo the change, or all that the others have done meanwhile
-                throw new WorkersUnavailableException(
-                        "This instance was frozen; changes are refused until it has rejoined the others", null);
-            }
+            opened.gate().requireNotSuspended();
             return opened.client().sum(commands);
         } finally {
             changes.readLock().unlock();

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class CallQueuesTests {
-    private final CallQueues queues = new CallQueues();
+class UpdateLocksTests {
+    private final UpdateLocks queues = new UpdateLocks();
 
     @Test
     void callThatWaitsForAnotherOfTheSameNameEnds() {
-        String result = queues.inOrder(
+        String result = queues.withLock(
                 "Ada",
-                () -> CompletableFuture.supplyAsync(() -> queues.inOrder("Ada", () -> "done"))
+                () -> CompletableFuture.supplyAsync(() -> queues.withLock("Ada", () -> "done"))
                         .join());
 
         assertThat(result).isEqualTo("done");

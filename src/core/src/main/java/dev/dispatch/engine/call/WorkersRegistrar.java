@@ -1,8 +1,8 @@
-package dev.dispatch.engine.boot;
+package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.observation.MicrometerTraces;
 import dev.dispatch.engine.observation.Traces;
-import dev.dispatch.engine.settings.UnknownSettings;
+import dev.dispatch.engine.settings.TestEnvironment;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.TurnSavepoints;
@@ -14,6 +14,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -26,7 +27,6 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProce
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
@@ -34,9 +34,11 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Adds a {@link Workers} bean for each {@link Worker} bean.
  *
- * @param type by which the beans can be injected
+ * @param type the type by which the beans can be injected
+ * @param checkKinds gets the names of all kinds before any bean is created
  */
-public record WorkersRegistrar(Class<?> type, Function<WorkerKind<?>, Workers<?>> factory)
+public record WorkersRegistrar(
+        Class<?> type, Consumer<List<String>> checkKinds, Function<WorkerKind<?>, Workers<?>> factory)
         implements BeanDefinitionRegistryPostProcessor {
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
@@ -51,11 +53,7 @@ public record WorkersRegistrar(Class<?> type, Function<WorkerKind<?>, Workers<?>
                 definitions.putIfAbsent(name, name);
             }
         }
-        List<String> kinds = List.copyOf(definitions.keySet());
-        Environment settings = beans.getBean(Environment.class);
-        if (type == Workers.class && WorkersAutoConfiguration.isEnabled(settings)) { // a slice lacks most kinds
-            UnknownSettings.warnInApplication(settings, kinds, WorkerSettings.class);
-        }
+        checkKinds.accept(List.copyOf(definitions.keySet()));
         definitions.forEach((kind, definition) -> {
             ResolvableType state = beans.getMergedBeanDefinition(definition)
                     .getResolvableType()
@@ -85,7 +83,7 @@ public record WorkersRegistrar(Class<?> type, Function<WorkerKind<?>, Workers<?>
                 SingletonSupplier.of(() -> (Worker<S>) beans.getBean(kind, Worker.class)),
                 new StateCodec<>(mapper, mapper.constructType(state.getType())),
                 WorkerSettings.of(
-                        new TestIsolation(beans.getBean(ConfigurableEnvironment.class)).settingsOf(kind), kind),
+                        new TestEnvironment(beans.getBean(ConfigurableEnvironment.class)).settingsOf(kind), kind),
                 observer(beans, kind));
     }
 

@@ -1,0 +1,222 @@
+package dev.dispatch.engine.boot;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.boot.KindDirectory.Description;
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.pool.PoolGate;
+import dev.dispatch.engine.registry.ClusterWatch;
+import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.RosterMerges;
+import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.SpellingCheck;
+import dev.dispatch.engine.turn.TurnRunner;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Starts and stops what each kind needs at this instance: its rosters, its {@link TurnRunner}, its {@link KindClient} and its share of the store.
+ * {@link ForeignKinds} adds kinds while the instance runs. Thread-safe.
+ */
+final class RunningKinds {
+
+    /** The Hazelcast map of a kind's rosters is named by this prefix and the kind. */
+    static final String ROSTER_MAP_PREFIX = "workers.";
+
+    /** The Hazelcast map of the stack traces of all kinds. */
+    static final String STACK_TRACE_MAP = "stack-traces";
+
+    private record Running(KindClient<?> client, TurnRunner<?> turns) {}
+
+    private final HazelcastInstance member;
+    private final Instances instances;
+    private final DispatchProperties properties;
+    private final TaskFailures failures;
+    private final InstantSource clock;
+    private final InstantSource clusterClock;
+    private final Optional<WorkerStore> store;
+    private final HeapBudget heap;
+
+    private final Map<String, RosterClient> rosterClients = new ConcurrentHashMap<>();
+    private final List<RosterMerges> merges = new CopyOnWriteArrayList<>();
+    private final List<Running> all = new CopyOnWriteArrayList<>();
+
+    /** The kinds whose Worker beans this instance has. */
+    private final List<Running> own = new CopyOnWriteArrayList<>();
+
+    // Both are empty before the start, and without kinds
+    private volatile Optional<ClusterWatch> watch = Optional.empty();
+    private volatile Optional<ForeignKinds> foreign = Optional.empty();
+
+    /** Starts nothing yet. {@code engine} has the beans of {@link EmbeddedInstance}. */
+    RunningKinds(BeanFactory engine, Optional<WorkerStore> store, InstantSource clock) {
+        this.member = engine.getBean(HazelcastInstance.class);
+        this.instances = engine.getBean(Instances.class);
+        this.properties = engine.getBean(DispatchProperties.class);
+        this.failures = engine.getBean(TaskFailures.class);
+        this.clusterClock = engine.getBean("clusterClock", InstantSource.class);
+        this.clock = clock;
+        this.store = store;
+        this.heap = HeapBudget.of(instances, properties, rosterClients.values());
+    }
+
+    /**
+     * Accepts calls for these kinds, and loads and saves their rosters. Takes no turns yet.
+     *
+     * @throws StartRefusedException if the settings or the stored states of a kind do not fit this instance
+     */
+    void start(Collection<KindClient<?>> kinds, List<PoolGate> pools) {
+        new MemberKinds(member.getCluster()).warnOfMissingKinds();
+        for (KindClient<?> kind : kinds) {
+            SpellingCheck.run(
+                    kind.kind(),
+                    rosters(kind.kind().name()),
+                    instances.processes().size() > 1,
+                    store);
+        }
+        store.ifPresent(opened -> opened.connect(member, instances));
+        watch = rosterClients.values().stream()
+                .findAny()
+                .map(any -> ClusterWatch.start(member, any, clock, failures.of("cluster-watch")));
+
+        StoredKinds stored = new StoredKinds();
+        for (KindClient<?> kind : kinds) {
+            own.add(startKind(kind, pools));
+            stored.put(Description.of(kind.kind()), rosters(kind.kind().name()), kind);
+        }
+        store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.committer()::noticeChange)));
+        store.ifPresent(stored::start);
+
+        KindDirectory directory = new KindDirectory(
+                member,
+                instances.gate(),
+                kinds.stream().map(kind -> Description.of(kind.kind())).toList());
+        foreign = watch.map(cluster ->
+                new ForeignKinds(directory, cluster, this::startForeignKind, stored, failures.of("foreign-kinds")));
+        foreign.ifPresent(ForeignKinds::start);
+    }
+
+    private Running startKind(KindClient<?> kind, List<PoolGate> pools) {
+        RosterClient rosterClient = rosterClient(kind.kind().name());
+        Committer committer = store.map(WorkerStore::committer).orElse(null);
+        TurnRunner<?> turns = new TurnRunner<>(
+                kind.kind(),
+                rosterClient,
+                new TurnRunner.Context(member, watch.orElseThrow(), committer, pools, clock, clusterClock, failures));
+        Running running = new Running(kind, turns);
+        all.add(running);
+        kind.kind().observer().stackTraces().shareIn(member.getMap(STACK_TRACE_MAP));
+        kind.open(rosterClient, store, heap);
+        turns.start();
+        return running;
+    }
+
+    private ForeignKind startForeignKind(Description description) {
+        ForeignKind kind = new ForeignKind(description, rosters(description.name()), clock);
+        var unused = startKind(kind.client, List.of()); // it takes no turns, so it needs no connection pool
+        return kind;
+    }
+
+    private Rosters rosters(String kind) {
+        return rosterClient(kind).rosters();
+    }
+
+    private RosterClient rosterClient(String kind) {
+        return rosterClients.computeIfAbsent(kind, this::connect);
+    }
+
+    private RosterClient connect(String kind) {
+        Rosters rosters = new Rosters(
+                member,
+                instances,
+                ROSTER_MAP_PREFIX + kind,
+                store.isPresent(),
+                "The instance where this worker belongs has not loaded it yet");
+        RosterMerges merge = new RosterMerges(rosters, List::of, failures);
+        merges.add(merge);
+        if (store.isEmpty()) { // with a store, an instance drops its rosters before it rejoins
+            merge.listenTo(member);
+        }
+        return new RosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
+    }
+
+    /** Begins the turns of this instance's own kinds. */
+    void takeTurns(TaskScheduler background) {
+        MemberKinds members = new MemberKinds(member.getCluster());
+        for (Running kind : own) {
+            String name = kind.client().kind().name();
+            kind.turns().takeTurns(kind.client().rosters(), background, () -> members.processesWith(name));
+        }
+    }
+
+    /** The runners of this instance's own kinds, in the order of their names. */
+    Map<String, TurnRunner<?>> turnRunners() {
+        Map<String, TurnRunner<?>> runners = new TreeMap<>();
+        own.forEach(kind -> runners.put(kind.client().kind().name(), kind.turns()));
+        return runners;
+    }
+
+    /** The kinds whose Worker beans only other instances have. */
+    Stream<KindClient<?>> foreignKinds() {
+        return foreign.stream().flatMap(ForeignKinds::deployed);
+    }
+
+    /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
+    boolean areIdle() {
+        return own.stream().allMatch(kind -> kind.turns().isIdle());
+    }
+
+    /** See {@link Rosters#wereLoaded}. */
+    boolean wereLoaded() {
+        return rosterClients.values().stream()
+                .allMatch(client -> client.rosters().wereLoaded());
+    }
+
+    /** The rosters of a kind whose owners lack its bean, each with the name of its owner. */
+    Map<Integer, String> strandedRosters(String kind) {
+        Rosters rosters = rosters(kind);
+        return rosters.all().stream()
+                .filter(key -> rosters.owner(key)
+                        .filter(owner -> !MemberKinds.of(owner).contains(kind))
+                        .isPresent())
+                .collect(Collectors.toMap(key -> key, rosters::cityOf));
+    }
+
+    /** Refuses all calls with this message, and interrupts all turns. */
+    void abort(String message) {
+        for (Running kind : all) {
+            kind.client().refuse(message);
+            kind.turns().endTurns();
+            kind.turns().interruptTurns();
+        }
+    }
+
+    /** Refuses calls, stops the loops, and saves for the last time. Turns must have ended, because they may make calls. */
+    void stop() {
+        foreign.ifPresent(ForeignKinds::stop);
+        all.forEach(kind -> kind.client().refuse("This instance is stopping, and accepts no more calls"));
+        for (Running kind : all) {
+            kind.client().close(); // before the last save, which must contain each acknowledged call
+            kind.turns().stop();
+        }
+        watch.ifPresent(ClusterWatch::stop);
+        store.ifPresent(WorkerStore::stop);
+        merges.forEach(RosterMerges::close);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.history.FailureGroup;
+import dev.dispatch.engine.outbox.OutboxRelay;
+import dev.dispatch.engine.outbox.OutboxWriter;
+import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.PageRequest;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.WorkerPage;
+import dev.dispatch.engine.registry.WorkerPager;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.worker.Workers;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connects the callers at this instance to the workers of one kind, wherever those live. The callers are the application, the console and the
+ * relay of the outbox. The client exists before the engine starts, so that beans can inject its {@link #workers}. Thread-safe.
+ */
+public final class KindClient<S> implements OutboxRelay.Kind {
+
+    private final WorkerKind<S> kind;
+    private final ClusterRosters rosters = new ClusterRosters();
+    private final KindWorkers<S> workers;
+
+    private volatile @Nullable RosterClient client;
+
+    /** Creates a client whose calls fail until {@link #open}. */
+    public KindClient(WorkerKind<S> kind, InstantSource clock) {
+        this.kind = kind;
+        this.workers = new KindWorkers<>(kind, rosters, clock);
+    }
+
+    /** Accepts calls from now on. */
+    public void open(RosterClient client, Optional<WorkerStore> store, HeapBudget heap) {
+        this.client = client;
+        store.map(WorkerStore::outbox)
+                .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
+        rosters.open(store.map(opened -> opened.calls(kind.name(), client)).orElse(client), heap, client.gate());
+    }
+
+    /** Refuses all further calls with this message. */
+    public void refuse(String message) {
+        rosters.refuse(message);
+    }
+
+    /** Waits for the changes that are in flight. Must follow {@link #refuse}. */
+    public void close() {
+        rosters.close();
+    }
+
+    public WorkerKind<S> kind() {
+        return kind;
+    }
+
+    /** The bean that the application injects. */
+    public Workers<S> workers() {
+        return workers;
+    }
+
+    /** The rosters, for callers that do not decode states. */
+    public RosterAccess rosters() {
+        return rosters;
+    }
+
+    /** See {@link StateUpdater#edit}. */
+    public WorkerRoster.Update edit(WorkerSnapshot worker, byte[] json) {
+        return workers.updater.edit(worker, json);
+    }
+
+    /** Null if the stack trace of this cause is no longer kept, or its instance does not answer within a second. */
+    public @Nullable String stackTrace(long cause) {
+        return kind.observer().stackTraces().find(FailureGroup.place(cause));
+    }
+
+    /** Returns a page of the living workers. {@code filter} is null for all workers. */
+    public WorkerPage page(PageRequest request, WorkerQuery.@Nullable Filter filter) {
+        WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null, filter);
+        return new WorkerPager(client().rosters(), client(), WorkerEntry.SORT_KEYS)
+                .page(query, request.page(), request.size());
+    }
+
+    @Override
+    public boolean isWritable() {
+        return client().gate().isOpen();
+    }
+
+    @Override
+    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row) {
+        return workers.updater.commands.forOutboxRow(worker, row);
+    }
+
+    private RosterClient client() {
+        return Objects.requireNonNull(client);
+    }
+}
