@@ -122,7 +122,7 @@ final class RunningKinds {
         Running running = new Running(kind, turns);
         all.add(running);
         kind.kind().observer().stackTraces().shareIn(member.getMap(STACK_TRACE_MAP));
-        kind.open(rosterClient, store, heap);
+        kind.open(rosterClient, store, heap::reserve);
         turns.start();
         return running;
     }
@@ -133,7 +133,7 @@ final class RunningKinds {
         return kind;
     }
 
-    private Rosters rosters(String kind) {
+    Rosters rosters(String kind) {
         return rosterClient(kind).rosters();
     }
 

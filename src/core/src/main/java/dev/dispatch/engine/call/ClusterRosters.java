@@ -1,7 +1,6 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.InstanceGate;
-import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -12,11 +11,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
 final class ClusterRosters implements RosterAccess {
-    private record Connection(RosterAccess client, HeapBudget heap, InstanceGate gate) {}
+    private record Connection(RosterAccess client, LongConsumer reserveHeap, InstanceGate gate) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -25,8 +25,8 @@ final class ClusterRosters implements RosterAccess {
     private volatile @Nullable String refusal;
 
     /** Accepts calls from now on. */
-    void open(RosterAccess client, HeapBudget heap, InstanceGate gate) {
-        connection = new Connection(client, heap, gate);
+    void open(RosterAccess client, LongConsumer reserveHeap, InstanceGate gate) {
+        connection = new Connection(client, reserveHeap, gate);
     }
 
     /** Refuses all further calls, with this message. */
@@ -69,7 +69,7 @@ final class ClusterRosters implements RosterAccess {
 
     @Override
     public void reserve(long bytes) {
-        connection().heap().reserve(bytes);
+        connection().reserveHeap().accept(bytes);
     }
 
     @Override

@@ -3,8 +3,8 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Results;
+import dev.dispatch.engine.roster.NewWorker;
+import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.worker.InsufficientMemoryException;
@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -43,17 +42,17 @@ final class Enlister<S> {
         long now = clock.millis();
         String trace = encoder.kind().trace();
         List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
-        IntFunction<Result> encode = index -> encoder.newWorker(
+        IntFunction<NewWorker> encode = index -> encoder.newWorker(
                 entries.get(index).getKey(),
                 entries.get(index).getValue(),
                 now,
                 (double) index / entries.size(),
                 trace);
-        List<Result> firstChunk = new ArrayList<>();
+        List<NewWorker> firstChunk = new ArrayList<>();
         List<String> names = new ArrayList<>();
         long bytes = 0;
         for (int index = 0; index < entries.size(); index++) {
-            Result worker = encode.apply(index);
+            NewWorker worker = encode.apply(index);
             names.add(worker.name());
             bytes += bytes(worker);
             if (bytes <= CHUNK_BYTES) {
@@ -63,10 +62,10 @@ final class Enlister<S> {
         reserve(names, bytes);
 
         long enlisted = 0;
-        List<Result> chunk = new ArrayList<>();
+        List<NewWorker> chunk = new ArrayList<>();
         long chunkBytes = 0;
         for (int index = 0; index < entries.size(); index++) {
-            Result worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
+            NewWorker worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
             chunk.add(worker);
             chunkBytes += bytes(worker);
             if (chunkBytes >= CHUNK_BYTES || index == entries.size() - 1) {
@@ -78,11 +77,11 @@ final class Enlister<S> {
         return enlisted;
     }
 
-    private static long bytes(Result worker) {
-        return WorkerRoster.bytes(worker.name(), Objects.requireNonNull(worker.state()));
+    private static long bytes(NewWorker worker) {
+        return WorkerRoster.bytes(worker.name(), worker.state());
     }
 
-    void reserve(Result worker) {
+    void reserve(NewWorker worker) {
         reserve(List.of(worker.name()), bytes(worker));
     }
 
@@ -100,12 +99,12 @@ final class Enlister<S> {
         }
     }
 
-    private int send(List<Result> workers) {
+    private int send(List<NewWorker> workers) {
         Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
         workers.stream()
                 .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
                 .forEach((key, part) -> commands.put(
-                        key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), Results.of(part), clock.millis())));
+                        key, new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(part), clock.millis())));
         return rosters.sum(commands);
     }
 }

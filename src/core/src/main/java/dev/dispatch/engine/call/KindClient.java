@@ -1,9 +1,9 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxWriter;
-import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
@@ -21,6 +21,7 @@ import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,8 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     private final ClusterRosters rosters = new ClusterRosters();
     private final KindWorkers<S> workers;
 
-    private volatile @Nullable RosterClient client;
+    private volatile @Nullable InstanceGate gate;
+    private volatile @Nullable WorkerPager pager;
 
     /** Creates a client whose calls fail until {@link #open}. */
     public KindClient(WorkerKind<S> kind, InstantSource clock) {
@@ -41,12 +43,13 @@ public final class KindClient<S> implements OutboxRelay.Kind {
         this.workers = new KindWorkers<>(kind, rosters, clock);
     }
 
-    /** Accepts calls from now on. */
-    public void open(RosterClient client, Optional<WorkerStore> store, HeapBudget heap) {
-        this.client = client;
+    /** Accepts calls from now on. {@code reserveHeap} throws unless a number of bytes fits into the heaps. */
+    public void open(RosterClient client, Optional<WorkerStore> store, LongConsumer reserveHeap) {
+        gate = client.gate();
+        pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
-        rosters.open(store.map(opened -> opened.calls(kind.name(), client)).orElse(client), heap, client.gate());
+        rosters.open(store.map(opened -> opened.calls(kind.name(), client)).orElse(client), reserveHeap, client.gate());
     }
 
     /** Refuses all further calls with this message. */
@@ -86,21 +89,16 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     /** Returns a page of the living workers. {@code filter} is null for all workers. */
     public WorkerPage page(PageRequest request, WorkerQuery.@Nullable Filter filter) {
         WorkerQuery query = new WorkerQuery(request.search(), request.order(), request.descending(), null, filter);
-        return new WorkerPager(client().rosters(), client(), WorkerEntry.SORT_KEYS)
-                .page(query, request.page(), request.size());
+        return Objects.requireNonNull(pager).page(query, request.page(), request.size());
     }
 
     @Override
     public boolean isWritable() {
-        return client().gate().isOpen();
+        return Objects.requireNonNull(gate).isOpen();
     }
 
     @Override
     public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row) {
-        return workers.updater.commands.forOutboxRow(worker, row);
-    }
-
-    private RosterClient client() {
-        return Objects.requireNonNull(client);
+        return workers.updater.commands.forOutboxRow(worker, row.asNewWorker());
     }
 }

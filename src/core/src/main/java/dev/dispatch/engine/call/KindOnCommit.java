@@ -5,6 +5,7 @@ import dev.dispatch.engine.outbox.OutboxRow.Operation;
 import dev.dispatch.engine.outbox.OutboxWriter;
 import dev.dispatch.engine.outbox.Transactions;
 import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -65,18 +66,18 @@ final class KindOnCommit<S> implements OnCommit<S> {
         submit(Operation.TERMINATE, nameOnly(name), () -> workers.terminate(name));
     }
 
-    private Result encode(String name, S state) {
+    private NewWorker encode(String name, S state) {
         return workers.encoder.newWorker(
                 name, state, clock.millis(), 0, workers.encoder.kind().trace());
     }
 
-    private Result nameOnly(String name) {
-        return Result.ofNew(workers.encoder.checkName(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
+    private NewWorker nameOnly(String name) {
+        return new NewWorker(workers.encoder.checkName(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
     }
 
-    private void submit(Operation operation, Result worker, Runnable plainCall) {
-        OutboxRow row =
-                new OutboxRow(0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), worker);
+    private void submit(Operation operation, NewWorker worker, Runnable plainCall) {
+        OutboxRow row = new OutboxRow(
+                0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), Result.ofNew(worker));
         boolean isFollowed = Transactions.isFollowed();
         if (isFollowed && (operation == Operation.ENLIST || operation == Operation.PUT)) {
             workers.enlister.reserve(worker); // nothing can refuse it after the commit

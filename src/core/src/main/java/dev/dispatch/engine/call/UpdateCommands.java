@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -9,14 +9,13 @@ import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Builds the commands that replace the state of a worker, and computes the next deadline for the new state. */
-public record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
+record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -33,8 +32,8 @@ public record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
      * The command for a {@code put} from the outbox. Another version of the application may have written a state that
      * this version cannot read or schedule. The worker then gets the deadline in the row.
      */
-    public WorkerCommand.UpdateWorker forOutboxRow(WorkerSnapshot worker, Result row) {
-        byte[] json = Objects.requireNonNull(row.state());
+    WorkerCommand.UpdateWorker forOutboxRow(WorkerSnapshot worker, NewWorker row) {
+        byte[] json = row.state();
         try {
             return forState(worker, deadline(worker), kind.codec().read(json).state(), json);
         } catch (RuntimeException e) {

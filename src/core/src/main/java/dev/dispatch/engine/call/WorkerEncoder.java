@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -22,12 +22,12 @@ record WorkerEncoder<S>(WorkerKind<S> kind) {
      *
      * @param position the worker's position in its batch, from 0 to 1, by which periodic turns are spread
      */
-    Result newWorker(String givenName, S state, long now, double position, @Nullable String trace) {
+    NewWorker newWorker(String givenName, S state, long now, double position, @Nullable String trace) {
         String name = checkName(givenName);
         requireState(name, state);
         return withNameInErrors(
                 name,
-                () -> Result.ofNew(name, kind.write(state), kind.timing(state).afterEnlistment(now, position), trace));
+                () -> new NewWorker(name, kind.write(state), kind.timing(state).afterEnlistment(now, position), trace));
     }
 
     byte[] encode(String name, S state) {

@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -302,13 +301,9 @@ class NewKindTests {
     }
 
     private static Rosters mailRosters(ConfigurableApplicationContext instance) {
-        return await().until(
-                        () -> instance.getBean(WorkerEngine.class)
-                                .clusterKinds()
-                                .get("mails"),
-                        Objects::nonNull)
-                .relayed()
-                .rosters();
+        WorkerEngine engine = instance.getBean(WorkerEngine.class);
+        await().until(() -> engine.clusterKinds().containsKey("mails"));
+        return engine.runningKinds().rosters("mails");
     }
 
     private ConfigurableApplicationContext start(SpringApplicationBuilder application, String... settings) {

@@ -1,7 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.call.KindWorkers;
-import dev.dispatch.engine.call.RelayedKind;
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
@@ -32,6 +31,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -119,12 +119,9 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
         heartbeat.listenAt(address(instance));
         loop.connect(instance.client.instances(), acknowledgments);
         loop.simulate(committing::wake);
-        loop.relay(table.relay(
-                Map.of(
-                        SimulatedWorkers.KIND,
-                        new RelayedKind<>(
-                                new KindWorkers<>(instance.kind, instance.calls, instance.clock), instance.client)),
-                instance.clock));
+        KindClient<?> relayed = new KindClient<>(instance.kind, instance.clock);
+        relayed.open(instance.client, Optional.empty(), bytes -> {});
+        loop.relay(table.relay(Map.of(SimulatedWorkers.KIND, relayed), instance.clock));
         loop.serve(Map.of(SimulatedWorkers.KIND, instance.client.rosters()));
         watch.subscribe(loop::noticeChange);
         gate.subscribe(() -> world.log("%s has %s", instance, gate.permit()));
