@@ -1,11 +1,9 @@
 package dev.dispatch.engine.state;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -51,22 +49,15 @@ record Spelling(Class<?> type, List<Property> properties, Set<String> ignored, b
         List<Property> missing = properties.stream()
                 .filter(property -> fields.stream().noneMatch(field -> reads(property, field)))
                 .toList();
-        List<String> matches = matches(
-                unknown,
-                missing,
-                (field, property) ->
-                        field.equals(letters(property.name())) || field.equals(letters(property.javaName())));
-        if (matches.isEmpty() && missing.size() == properties.size()) {
-            // A strategy that gave every field a prefix or suffix. One match among several fields may be chance
-            matches = matches(unknown, missing, (field, property) -> {
-                String name = letters(property.javaName());
-                return field.startsWith(name) || field.endsWith(name);
-            });
-            if (matches.size() < Math.min(2, unknown.size())) {
-                return null;
+        for (String field : unknown) {
+            String normalized = letters(field);
+            for (Property property : missing) {
+                if (normalized.equals(letters(property.name())) || normalized.equals(letters(property.javaName()))) {
+                    return explain(field, property);
+                }
             }
         }
-        return matches.isEmpty() ? null : matches.get(0);
+        return null;
     }
 
     private boolean isRead(String field) {
@@ -89,18 +80,6 @@ record Spelling(Class<?> type, List<Property> properties, Set<String> ignored, b
 
     private boolean isSame(String name, String field) {
         return ignoresCase ? name.equalsIgnoreCase(field) : name.equals(field);
-    }
-
-    private List<String> matches(List<String> unknown, List<Property> missing, BiPredicate<String, Property> isMeant) {
-        List<String> matches = new ArrayList<>();
-        Set<Property> matched = new HashSet<>();
-        for (String field : unknown) {
-            missing.stream()
-                    .filter(property -> isMeant.test(letters(field), property) && matched.add(property))
-                    .findFirst()
-                    .ifPresent(property -> matches.add(explain(field, property)));
-        }
-        return matches;
     }
 
     private String explain(String field, Property property) {

@@ -65,9 +65,7 @@ class SpellingTests {
                 mapper(PropertyNamingStrategies.KEBAB_CASE),
                 mapper(PropertyNamingStrategies.UPPER_CAMEL_CASE),
                 mapper(PropertyNamingStrategies.UPPER_SNAKE_CASE),
-                mapper(PropertyNamingStrategies.LOWER_DOT_CASE),
-                mapper(affixes("x_", "")),
-                mapper(affixes("", "Field")));
+                mapper(PropertyNamingStrategies.LOWER_DOT_CASE));
         for (JsonMapper writer : mappers) {
             byte[] stored = writer.writeValueAsBytes(new Site("a", 4));
             for (JsonMapper reader : mappers) {
@@ -138,14 +136,5 @@ class SpellingTests {
 
     private static JsonMapper mapper(PropertyNamingStrategy strategy) {
         return JsonMapper.builder().propertyNamingStrategy(strategy).build();
-    }
-
-    private static PropertyNamingStrategy affixes(String prefix, String suffix) {
-        return new PropertyNamingStrategies.NamingBase() {
-            @Override
-            public String translate(String name) {
-                return prefix + name + suffix;
-            }
-        };
     }
 }
