@@ -40,7 +40,7 @@ public record ApplicationPool(
     public static List<ApplicationPool> findAll(ConfigurableListableBeanFactory application) {
         return isPresent("com.zaxxer.hikari.HikariDataSource")
                         && isPresent("org.springframework.transaction.support.ResourceHolder")
-                ? Hikari.findAll(application)
+                ? HikariPools.findAll(application)
                 : List.of();
     }
 
@@ -48,36 +48,37 @@ public record ApplicationPool(
         return ClassUtils.isPresent(type, ApplicationPool.class.getClassLoader());
     }
 
-    /** The setting for its size, as far as the name of the bean tells. */
-    public String setting() {
+    /** Names the setting for the size of this pool. Only the pool that Spring Boot configures has a known prefix. */
+    String sizeSetting() {
         return bean.equals("dataSource") ? "spring.datasource.hikari.maximum-pool-size" : "its maximum-pool-size";
     }
 
     /**
-     * Runs an action in this thread before Spring next takes a connection of this pool in it. Returns what cancels that, which this thread
-     * must call in any case.
+     * Runs an action just before Spring next takes a connection of this pool in the calling thread.
+     *
+     * @return a task that removes the hook; the same thread must run it, whether or not the action has run
      */
-    public Runnable beforeFirstUse(Runnable action) {
-        return Trigger.bind(keys, action);
+    Runnable beforeFirstUse(Runnable action) {
+        return FirstUseHook.bind(keys, action);
     }
 
     /**
-     * Before Spring takes a connection, it looks for one that is bound to the thread, and drops a holder that says it is void. So this
-     * holder learns of the first use, and leaves no trace.
+     * Before Spring takes a connection, it looks for a resource holder that is bound to the thread, and asks whether that holder is
+     * void. This holder runs its action at that moment. It then answers yes, so Spring unbinds it and goes on as usual.
      */
-    private static final class Trigger extends ResourceHolderSupport {
+    private static final class FirstUseHook extends ResourceHolderSupport {
         private @Nullable Runnable action;
 
         static Runnable bind(List<Object> keys, Runnable action) {
-            Trigger trigger = new Trigger();
+            FirstUseHook hook = new FirstUseHook();
             for (Object key : keys) {
                 if (!TransactionSynchronizationManager.hasResource(key)) {
-                    TransactionSynchronizationManager.bindResource(key, trigger);
+                    TransactionSynchronizationManager.bindResource(key, hook);
                 }
             }
-            trigger.action = action;
+            hook.action = action;
             return () -> {
-                trigger.action = null;
+                hook.action = null;
                 keys.forEach(TransactionSynchronizationManager::hasResource); // drops the holder
             };
         }
@@ -94,17 +95,17 @@ public record ApplicationPool(
     }
 
     /** Whether this thread is in a transaction, and so probably holds a connection of some pool. */
-    public static boolean isInTransaction() {
+    static boolean isInTransaction() {
         return TransactionSynchronizationManager.isActualTransactionActive();
     }
 
     /** A class of its own, which is loaded only if the application has HikariCP. */
-    private static final class Hikari {
+    private static final class HikariPools {
         private final Map<HikariDataSource, ApplicationPool> pools = new LinkedHashMap<>();
 
         static List<ApplicationPool> findAll(ConfigurableListableBeanFactory application) {
-            Hikari found = new Hikari();
-            existing(application, DataSource.class).forEach(name -> {
+            HikariPools found = new HikariPools();
+            createdBeans(application, DataSource.class).forEach(name -> {
                 DataSource source = application.getBean(name, DataSource.class);
                 found.add(name, source, source);
             });
@@ -112,7 +113,7 @@ public record ApplicationPool(
                 // A query outside of a transaction looks only for an entity manager
                 Class<?> type = ClassUtils.resolveClassName(JPA, ApplicationPool.class.getClassLoader());
                 Method source = ClassUtils.getMethod(type, "getDataSource");
-                existing(application, type).forEach(name -> {
+                createdBeans(application, type).forEach(name -> {
                     Object factory = application.getBean(name);
                     if (type.isInstance(factory)
                             && ReflectionUtils.invokeMethod(source, factory) instanceof DataSource used) {
@@ -124,7 +125,7 @@ public record ApplicationPool(
         }
 
         /** The names of the beans that have been created. A factory bean stands for its product. */
-        private static Stream<String> existing(ConfigurableListableBeanFactory application, Class<?> type) {
+        private static Stream<String> createdBeans(ConfigurableListableBeanFactory application, Class<?> type) {
             return Stream.of(application.getBeanNamesForType(type, false, false))
                     .map(BeanFactoryUtils::transformedBeanName)
                     .distinct()

@@ -1,93 +1,155 @@
 package dev.dispatch.engine.pool;
 
 import java.time.InstantSource;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Decides when a turn may take its first connection of a pool, for all kinds. A turn enters while more than a fifth of the pool is free.
- * A few turns may always be inside, so an application that exhausts its pool does not stop them. Thread-safe.
+ * Admits the turns of all kinds to one connection pool. A turn waits here before its first connection. There are three rules:
+ *
+ * <ol>
+ *   <li>A turn enters while more than a fifth of the pool is free. That fifth is the share of the application.
+ *   <li>A slow kind leaves one more connection free, so that it cannot starve a kind with quick queries.
+ *   <li>One turn for every four connections may always be inside, so that a busy application cannot stop all turns.
+ * </ol>
+ *
+ * <p>The gate counts the connections in use rather than the turns, because many turns return their connection long before they end. Thread-safe.
  */
 public final class PoolGate {
-    /** A turn needs up to this time from the gate to its connection. Until then, the pool does not count it. */
+    /** The pool does not announce a free connection, so the first waiting turn of each kind polls. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** How long a turn may need from the gate to its connection. Until then, the pool does not count the turn. */
     private static final long ARRIVAL_MILLIS = 2;
 
-    /** The same until a turn of the kind has ended, as the first ones load classes and may start the pool. */
-    private static final long FIRST_ARRIVAL_MILLIS = 3_000;
+    /** The first turns of a kind need longer to arrive, because they load classes and may start the pool. */
+    private static final long COLD_ARRIVAL_MILLIS = 3_000;
 
-    /** A kind that keeps the last connection for longer is slow, and leaves it to other kinds for a while. */
-    private static final long BRIEF_MILLIS = 20;
+    /** A kind is slow if it takes the last connection that turns may use, and no connection is free after this time. */
+    private static final long QUICK_QUERY_MILLIS = 20;
 
+    /** How long a kind then counts as slow. */
     private static final long SLOW_MILLIS = 5_000;
 
-    /** The turns of one kind at this gate. */
-    public static final class Lane {
+    /** The queue of one kind at this gate. */
+    final class Lane {
         /** Held by the turn that enters next. */
-        public final Lock front = new ReentrantLock(true);
+        private final Lock head = new ReentrantLock(true);
 
+        private final AtomicInteger waiting = new AtomicInteger();
         private long firstEnteredAt;
         private boolean isWarm;
         private int inside;
-        private long slowAt;
+        private long foundSlowAt;
+
+        ApplicationPool pool() {
+            return pool;
+        }
+
+        /** How many turns wait in this lane. */
+        int waiting() {
+            return waiting.get();
+        }
+
+        /** Blocks until the calling turn may take a connection. The turn must {@link #leave} when it ends. */
+        void enter() throws InterruptedException {
+            waiting.incrementAndGet();
+            try {
+                head.lockInterruptibly();
+                try {
+                    while (!tryEnter(this)) {
+                        LockSupport.parkNanos(POLL_NANOS);
+                        if (Thread.interrupted()) {
+                            throw new InterruptedException();
+                        }
+                    }
+                } finally {
+                    head.unlock();
+                }
+            } finally {
+                waiting.decrementAndGet();
+            }
+        }
+
+        void leave() {
+            release(this);
+        }
     }
 
-    public final ApplicationPool pool;
+    final ApplicationPool pool;
     private final InstantSource clock;
-    private int inside;
 
-    /** What the pool will count when the turns that have just entered have arrived. */
-    private int expected;
+    /** The turns of all kinds that have entered, and have not ended yet. */
+    private int turnsInside;
 
-    /** The lane of the turn that has entered last, whether it could take the last connection, and when. */
-    private Lane last = new Lane();
+    /** The connections in use, plus those that the turns on their way to the pool will take. */
+    private int expectedUse;
 
-    private boolean mayBeBrief;
-    private long enteredAt;
+    // The turn that has entered last
+    private Lane lastLane = new Lane();
+    private long lastEnteredAt;
+    private boolean lastCountsAsQuick;
 
     public PoolGate(ApplicationPool pool, InstantSource clock) {
         this.pool = pool;
         this.clock = clock;
     }
 
-    /** How many turns may be inside even if the pool is full. */
-    public int guaranteed() {
-        return Math.max(1, pool.size().getAsInt() / 4);
+    Lane newLane() {
+        return new Lane();
     }
 
-    /** Returns whether a turn has entered; it must then {@link #leave} when it ends. */
-    public synchronized boolean tryEnter(Lane lane) {
+    /** Admits one turn if the rules allow it, and returns whether they do. */
+    synchronized boolean tryEnter(Lane lane) {
         long now = clock.millis();
         int size = pool.size().getAsInt();
-        int most = size - Math.max(1, size / 5);
         int used = pool.active().getAsInt() + pool.waiting().getAsInt();
-        long sinceLast = Math.abs(now - enteredAt);
-        last.isWarm |= Math.abs(now - last.firstEnteredAt) >= FIRST_ARRIVAL_MILLIS;
-        if (used >= expected || (last.isWarm && sinceLast >= ARRIVAL_MILLIS)) {
-            expected = used;
+        int shareOfTurns = size - Math.max(1, size / 5);
+        updateExpectedUse(used, now);
+        if (used >= shareOfTurns) {
+            detectSlowKind(lane, now);
         }
-        if (lane == last && mayBeBrief && used >= most && sinceLast > BRIEF_MILLIS) {
-            lane.slowAt = now;
-            mayBeBrief = false;
-        }
-        // With more turns inside than connections, a kind cannot be keeping them
-        boolean isSlow = Math.abs(now - lane.slowAt) < SLOW_MILLIS && lane.inside <= size;
-        if (expected >= Math.max(1, isSlow ? most - 1 : most) && inside >= guaranteed()) {
+
+        // If a kind has more turns inside than the pool has connections, its turns do not keep their connections
+        boolean isSlow = Math.abs(now - lane.foundSlowAt) < SLOW_MILLIS && lane.inside <= size;
+        boolean hasRoom = expectedUse < Math.max(1, isSlow ? shareOfTurns - 1 : shareOfTurns);
+        boolean isGuaranteed = turnsInside < Math.max(1, size / 4);
+        if (!hasRoom && !isGuaranteed) {
             return false;
         }
+
         lane.firstEnteredAt = lane.firstEnteredAt == 0 ? now : lane.firstEnteredAt;
-        enteredAt = now;
-        last = lane;
-        mayBeBrief = !isSlow;
-        expected++;
-        inside++;
         lane.inside++;
+        turnsInside++;
+        expectedUse++;
+        lastLane = lane;
+        lastEnteredAt = now;
+        lastCountsAsQuick = !isSlow;
         return true;
     }
 
-    public synchronized void leave(Lane lane) {
+    /** Trusts a lower count of the pool only when the last turn has had time to take its connection. */
+    private void updateExpectedUse(int used, long now) {
+        lastLane.isWarm |= Math.abs(now - lastLane.firstEnteredAt) >= COLD_ARRIVAL_MILLIS;
+        if (used >= expectedUse || (lastLane.isWarm && Math.abs(now - lastEnteredAt) >= ARRIVAL_MILLIS)) {
+            expectedUse = used;
+        }
+    }
+
+    private void detectSlowKind(Lane lane, long now) {
+        if (lane == lastLane && lastCountsAsQuick && Math.abs(now - lastEnteredAt) > QUICK_QUERY_MILLIS) {
+            lane.foundSlowAt = now;
+            lastCountsAsQuick = false;
+        }
+    }
+
+    private synchronized void release(Lane lane) {
         lane.isWarm = true;
         lane.inside--;
-        inside--;
-        expected--;
+        turnsInside--;
+        expectedUse--;
     }
 }

@@ -1,4 +1,10 @@
-/** Watches the connection pools of an application, and admits turns to them. */
+/**
+ * Keeps turns from exhausting the connection pools of the application.
+ *
+ * <p>Each {@link ApplicationPool} has one {@link PoolGate}, at which a turn waits before its first connection. The {@link PoolLimit}
+ * of a kind keeps the queue at the gate short. The gate sees neither the later connections of a turn, nor those that a turn takes
+ * without Spring.
+ */
 @NullMarked
 package dev.dispatch.engine.pool;
 

@@ -25,7 +25,7 @@ public record InlineTurn(Result result, List<Throwable> thrown) {
         List<InlineTurn> ended = new ArrayList<>();
         for (WorkerSnapshot worker : due) {
             RunningTurn<S> turn = new RunningTurn<>(kind, 0, worker, withdrawn, clock);
-            if (turn.run()) {
+            if (turn.run(null)) {
                 Causes causes = turn.failedWith();
                 ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));
             }

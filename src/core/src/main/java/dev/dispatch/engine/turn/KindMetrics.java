@@ -30,13 +30,13 @@ final class KindMetrics {
     private final long[] windows = new long[3];
 
     private long windowSince;
-    private volatile long lateMillis;
+    private volatile long maxLatenessMillis;
 
     private volatile int running;
-    private long latestMillis;
+    private long maxLatenessSinceReport;
     private long warnedAt;
 
-    /** {@code workers} counts those that live here. */
+    /** {@code workers} counts the workers in the rosters of this instance. */
     KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
         this.meters = meters;
         this.kind = kind.name();
@@ -55,7 +55,10 @@ final class KindMetrics {
                 () -> workers.get().failing());
         gauge("paused", "Workers here that are paused", () -> workers.get().paused());
         gauge("running", "Turns that run here", () -> running);
-        gauge("lateness.max.seconds", "Greatest lateness of a turn in the last two minutes", () -> lateMillis / 1e3);
+        gauge(
+                "lateness.max.seconds",
+                "Greatest lateness of a turn in the last two minutes",
+                () -> maxLatenessMillis / 1e3);
     }
 
     private void gauge(String name, String description, Supplier<Number> value) {
@@ -74,37 +77,37 @@ final class KindMetrics {
 
     /** The greatest lateness of a turn in the last two minutes. Any thread may ask. */
     Duration lateness() {
-        return Duration.ofMillis(lateMillis);
+        return Duration.ofMillis(maxLatenessMillis);
     }
 
     void count(RunningTurn<?> turn, long now) {
         (turn.result().isFailure() ? failed : completed).accept(turn.nanos());
-        latestMillis = Math.max(latestMillis, turn.lateness(now));
+        maxLatenessSinceReport = Math.max(maxLatenessSinceReport, turn.lateness(now));
         if (turn.isTimedOut()) {
             timeouts.run();
         }
     }
 
     /**
-     * Expected once a second while the kind has work, and now and then at rest.
+     * Updates the gauges, and warns of late turns. Must be called once a second while the kind has work, and now and then at rest.
      *
      * @param waitMillis how long the oldest due turn has been unable to begin
-     * @param obstacle the probable reason if turns are late; null if none is known
+     * @param bottleneck the probable reason if turns are late; null if none is known
      */
-    void report(int busyThreads, long waitMillis, @Nullable String obstacle, long now) {
+    void report(int busyThreads, long waitMillis, @Nullable String bottleneck, long now) {
         running = busyThreads;
-        long late = Math.max(latestMillis, waitMillis);
-        latestMillis = 0;
+        long late = Math.max(maxLatenessSinceReport, waitMillis);
+        maxLatenessSinceReport = 0;
         if (Math.abs(now - windowSince) >= WINDOW_MILLIS) {
             windowSince = now;
             System.arraycopy(windows, 0, windows, 1, windows.length - 1);
             windows[0] = 0;
         }
         windows[0] = Math.max(windows[0], late);
-        lateMillis = Arrays.stream(windows).max().orElse(0);
-        if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && obstacle != null) {
+        maxLatenessMillis = Arrays.stream(windows).max().orElse(0);
+        if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && bottleneck != null) {
             warnedAt = now;
-            log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, obstacle);
+            log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, bottleneck);
         }
     }
 }

@@ -19,22 +19,22 @@ import org.springframework.util.ErrorHandler;
  * with due turns reserves the next few slots by compare-and-set, so the rate goes where the work is. An unused slot expires, so nothing
  * adds up to a burst.
  *
- * <p>Times are in nanoseconds of the cluster's clock. Only the {@link TurnLoop} calls it.
+ * <p>Times are in nanoseconds of the cluster's clock. Only the thread of the {@link TurnLoop} calls it.
  */
 final class RateLimit<T> {
-    /** A turn leaves its roster so long before its slot, as an exchange takes time. */
-    private static final long LEAD = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A turn is fetched from its roster this long before its slot, because an exchange takes time. */
+    private static final long LEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A turn begins at most so long after its slot, or a twentieth of the interval: with a low rate, a missed slot costs much. */
-    private static final long SLACK = TimeUnit.MILLISECONDS.toNanos(30);
+    /** A slot expires after this time. At a low rate, a missed slot costs more, so a slot then lasts for a twentieth of the interval. */
+    private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
     /** One reservation covers at most this time, or one slot. */
-    private static final long SPAN = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RESERVATION_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final int MOST_SLOTS = 10_000;
+    private static final int MAX_SLOTS = 10_000;
 
     /** If more reservations seem to be ahead, the clock has stepped back or the rate was far lower. */
-    private static final int MOST_RESERVATIONS = 200;
+    private static final int MAX_RESERVATIONS = 200;
 
     private static final long POLL_MILLIS = 2;
 
@@ -47,14 +47,14 @@ final class RateLimit<T> {
     private final Deque<Long> slots = new ArrayDeque<>();
 
     /** Turns that have left their rosters, and wait for their slots. */
-    private final Deque<T> held = new ArrayDeque<>();
+    private final Deque<T> queued = new ArrayDeque<>();
 
     private @Nullable CompletableFuture<long[]> reserving;
 
     /** The size of the last reservation. It doubles while all slots are used. */
     private int batch;
 
-    private boolean hasWasted;
+    private boolean hasExpiredSlots;
     private boolean isReached;
     private volatile long failedAt;
 
@@ -83,13 +83,14 @@ final class RateLimit<T> {
         return TimeUnit.MILLISECONDS.toNanos(clock.millis());
     }
 
-    void hold(Collection<? extends T> turns) {
-        held.addAll(turns);
+    /** Adds turns that wait for their slots. */
+    void enqueue(Collection<? extends T> turns) {
+        queued.addAll(turns);
     }
 
     /** Forgets the turns that wait for slots. */
     void clear() {
-        held.clear();
+        queued.clear();
     }
 
     /** Returns the turns whose slots have come. */
@@ -103,10 +104,11 @@ final class RateLimit<T> {
         long now = now();
         List<T> released = new ArrayList<>();
         while (!slots.isEmpty()) {
-            if (slots.getFirst() < now - Math.max(SLACK, interval / 20) || slots.getFirst() > horizon(now)) {
-                hasWasted = true;
-            } else if (slots.getFirst() <= now && !held.isEmpty()) {
-                released.add(held.remove());
+            if (slots.getFirst() < now - Math.max(SLACK_NANOS, interval / 20)
+                    || slots.getFirst() > latestPlausibleSlot(now)) {
+                hasExpiredSlots = true;
+            } else if (slots.getFirst() <= now && !queued.isEmpty()) {
+                released.add(queued.remove());
             } else {
                 break;
             }
@@ -117,43 +119,43 @@ final class RateLimit<T> {
 
     /** How many more turns may leave their rosters now. */
     int capacity() {
-        long soon = now() + LEAD;
-        return (int) slots.stream().takeWhile(slot -> slot <= soon).count() - held.size();
+        long soon = now() + LEAD_NANOS;
+        return (int) slots.stream().takeWhile(slot -> slot <= soon).count() - queued.size();
     }
 
     /**
      * Reserves slots if they run short. Returns how long nothing is to do, in milliseconds.
      *
      * @param isDue whether turns are due in the rosters here
-     * @param hasRoom whether anything but the rate lets this instance take one
+     * @param hasRoom whether the threads and pools of this instance could take another turn
      */
     long reserve(boolean isDue, boolean hasRoom) {
         long now = now();
-        boolean isShort = held.size() > slots.size() || (isDue && hasRoom && slots.size() <= batch / 2);
-        if (isShort && reserving == null && Math.abs(now - failedAt) >= SPAN) {
-            int most = (int) Math.min(MOST_SLOTS, SPAN / interval);
-            int count = Math.max(1, hasWasted ? batch / 2 : Math.min(most, 2 * batch));
+        boolean needsSlots = queued.size() > slots.size() || (isDue && hasRoom && slots.size() <= batch / 2);
+        if (needsSlots && reserving == null && Math.abs(now - failedAt) >= RESERVATION_NANOS) {
+            int most = (int) Math.min(MAX_SLOTS, RESERVATION_NANOS / interval);
+            int count = Math.max(1, hasExpiredSlots ? batch / 2 : Math.min(most, 2 * batch));
             batch = count;
-            hasWasted = false;
+            hasExpiredSlots = false;
             reserving = CompletableFuture.supplyAsync(() -> reserveInCluster(count), executor)
                     .exceptionally(failure -> {
                         failedAt = now();
                         failures.handleError(failure.getCause() == null ? failure : failure.getCause());
                         return new long[0];
                     });
-        } else if (!isDue && held.isEmpty()) {
+        } else if (!isDue && queued.isEmpty()) {
             batch = 0;
         }
         if (reserving != null) {
             return POLL_MILLIS;
         }
-        if (isShort && slots.isEmpty()) {
-            return TimeUnit.NANOSECONDS.toMillis(SPAN); // after a failure
+        if (needsSlots && slots.isEmpty()) {
+            return TimeUnit.NANOSECONDS.toMillis(RESERVATION_NANOS); // after a failure
         }
-        if (slots.isEmpty() || (held.isEmpty() && !(isDue && hasRoom))) {
+        if (slots.isEmpty() || (queued.isEmpty() && !(isDue && hasRoom))) {
             return Long.MAX_VALUE;
         }
-        long next = slots.getFirst() - (held.isEmpty() ? LEAD : 0);
+        long next = slots.getFirst() - (queued.isEmpty() ? LEAD_NANOS : 0);
         return Math.max(POLL_MILLIS, TimeUnit.NANOSECONDS.toMillis(next - now));
     }
 
@@ -161,7 +163,7 @@ final class RateLimit<T> {
         while (true) {
             Long last = lastSlots.get(kind);
             long now = now();
-            long first = last == null || last > horizon(now) ? now : Math.max(now, last + interval);
+            long first = last == null || last > latestPlausibleSlot(now) ? now : Math.max(now, last + interval);
             long end = first + (count - 1) * interval;
             if (last == null ? lastSlots.putIfAbsent(kind, end) == null : lastSlots.replace(kind, last, end)) {
                 return LongStream.range(0, count).map(i -> first + i * interval).toArray();
@@ -169,8 +171,8 @@ final class RateLimit<T> {
         }
     }
 
-    private long horizon(long now) {
-        return now + MOST_RESERVATIONS * Math.max(SPAN, interval);
+    private long latestPlausibleSlot(long now) {
+        return now + MAX_RESERVATIONS * Math.max(RESERVATION_NANOS, interval);
     }
 
     /** Whether the last reservation had to wait for its slots. */

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** When a failed turn is retried: exponential backoff with jitter. */
+/** Computes when a failed turn is retried: exponential backoff with jitter. */
 public final class RetryBackoff {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    /** The process of {@link ManualRoster}. Its retries have no jitter, as unit tests count them. */
+    /** The process id of the test kit. Its retries have no jitter, because unit tests count them. */
     public static final UUID UNIT_TEST = new UUID(0, 0);
 
     private RetryBackoff() {}
 
-    /** The longest pause after so many failed attempts; each is twice as long as the one before. */
+    /** The delay after this many failed attempts, before jitter. It doubles with each failure, up to {@code max-retry-after}. */
     public static long pauseMillis(WorkerSettings settings, int failedAttempts) {
         double pause = (double) settings.retryAfter().toMillis() * Math.pow(2, failedAttempts - 1.0);
         return (long) Math.min(pause, (double) settings.maxRetryAfter().toMillis());
@@ -39,7 +39,7 @@ public final class RetryBackoff {
     }
 
     /**
-     * After the pause, or with the next turn of the schedule if that comes first.
+     * Returns the time of the retry: after the backoff, or at the next turn of the schedule if that comes first.
      *
      * @param worker as it was before the attempt that has failed
      * @param state null if it cannot be read

@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.observation.Causes;
+import dev.dispatch.engine.pool.PoolTicket;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Result.Outcome;
 import dev.dispatch.engine.roster.Roster;
@@ -27,46 +28,45 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An attempt of a worker's turn. It runs in one thread; others may interrupt it. */
+/**
+ * One attempt of a worker's turn. {@link #callWorker} reads the state, calls the worker, and computes the result: the new state with its deadline, or
+ * the time of the retry. The worker sees this object as its {@link Turn}.
+ *
+ * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}.
+ */
 public final class RunningTurn<S> implements Turn {
-    private static final ThreadLocal<@Nullable RunningTurn<?>> CURRENT = new ThreadLocal<>();
-
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
+    final AttemptControl control = new AttemptControl();
+
     private final WorkerKind<S> kind;
-    private final int roster;
+    private final int rosterKey;
     private final WorkerSnapshot worker;
     private final WorkerEntry entry;
     private final WorkerEntry.Attempt attempt;
     private final Set<Long> withdrawn;
     private final InstantSource clock;
-    private final List<S> statesOfFailedTries = new ArrayList<>();
-    private @Nullable S stateOfTry;
     private Deadline deadline;
-    private @Nullable Causes failedWith;
-    private @Nullable Duration delay;
-    private boolean finishes;
-    private @Nullable Thread thread;
-    private @Nullable String interruption;
-    private boolean cancelled;
-    private boolean isStuck;
-    private long nanos;
-    private long heldMillis;
-    private boolean wasAttempted;
     private @Nullable String id;
     private @Nullable String traceId;
+    private volatile @Nullable PoolTicket poolTicket;
 
-    /** When the attempt began, in epoch milliseconds; 0 before. */
-    private volatile long beganAt;
+    // What the worker has asked for
+    private @Nullable Duration delay;
+    private boolean finishes;
 
+    // For advice that retries within this attempt; see TurnSavepoints
+    private @Nullable S stateOfTry;
+    private List<S> statesOfFailedTries = List.of();
+
+    private boolean wasAttempted;
+    private long nanos;
+    private @Nullable Causes failedWith;
     private volatile @Nullable Result result;
 
-    private volatile boolean isAbandoned;
-
     /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. */
-    public RunningTurn(
-            WorkerKind<S> kind, int roster, WorkerSnapshot worker, Set<Long> withdrawn, InstantSource clock) {
-        this.roster = roster;
+    RunningTurn(WorkerKind<S> kind, int rosterKey, WorkerSnapshot worker, Set<Long> withdrawn, InstantSource clock) {
+        this.rosterKey = rosterKey;
         this.kind = kind;
         this.worker = worker;
         this.entry = WorkerEntry.of(worker);
@@ -76,85 +76,29 @@ public final class RunningTurn<S> implements Turn {
         this.deadline = entry.deadline(attempt.dueAt());
     }
 
-    /** Whether this thread is taking a turn. */
     public static boolean isInTurn() {
-        return CURRENT.get() != null;
+        return CurrentTurn.isPresent();
     }
 
-    /** How late the attempt began, or is if it has not begun, in milliseconds. */
-    long lateness(long now) {
-        return (hasBegun() ? beganAt : now) - entry.dueSince(attempt.dueAt());
-    }
-
-    boolean hasBegun() {
-        return beganAt != 0;
-    }
-
-    /** How long the attempt took. */
-    long nanos() {
-        return nanos;
-    }
-
-    boolean isTimedOut() {
-        return TimeUnit.NANOSECONDS.toMillis(nanos) - heldMillis
-                > kind.settings().timeout().toMillis();
-    }
-
-    /** Notes how long the attempt has waited for room in a connection pool, which does not count for its timeout. */
-    void setHeld(long millis) {
-        heldMillis = millis;
-    }
-
-    boolean wasAttempted() {
-        return wasAttempted;
-    }
-
-    public boolean hasResult() {
-        return result != null;
-    }
-
-    /** The trace that has enlisted the worker; null without one, and after the first turn. */
-    @Nullable
-    String trace() {
-        return attempt.trace();
-    }
-
-    /** Only after the attempt has ended. */
-    public Result result() {
-        return Objects.requireNonNull(result);
-    }
-
-    /** Why the attempt has failed; null if it has not. */
-    @Nullable
-    public Causes failedWith() {
-        return failedWith;
-    }
-
-    /** The key of the worker's roster. */
-    int roster() {
-        return roster;
-    }
-
-    long token() {
-        return attempt.token();
-    }
-
-    boolean isSuspect() {
-        return entry.isSuspect();
-    }
-
-    /** Runs the attempt and sets its result, or returns false if it was cancelled. Nothing that a worker throws gets out. */
-    public boolean run() {
-        if (!begin()) {
+    /**
+     * Runs the attempt and sets its result, or returns false if it was cancelled. An exception of the worker becomes part of the result.
+     *
+     * @param ticket null if the turn waits for no connection pool
+     */
+    boolean run(@Nullable PoolTicket ticket) {
+        poolTicket = ticket;
+        if (!control.begin(token(), withdrawn, clock.millis())) {
             return false;
         }
-        kind.observer().observe(this);
+        CurrentTurn.enter();
+        nanos = epochNanos();
+        kind.observer().observe(this); // wraps callWorker in a trace and a logging context
         return true;
     }
 
     /** Calls the worker and sets the result. Returns why the attempt failed; null if it did not. */
     @Nullable
-    Causes attempt(@Nullable String ownTraceId) {
+    Causes callWorker(@Nullable String ownTraceId) {
         wasAttempted = true;
         traceId = ownTraceId;
         Decoded<S> before = null;
@@ -184,7 +128,28 @@ public final class RunningTurn<S> implements Turn {
         }
     }
 
-    /** Only the console shows it, so a state that cannot be kept is no reason to repeat the turn. */
+    private void end(Outcome outcome, byte @Nullable [] state, Deadline next, @Nullable Causes causes) {
+        String interruption = control.end();
+        CurrentTurn.exit();
+        nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
+        int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
+        String failure = causes == null ? "" : Objects.requireNonNullElseGet(interruption, causes::message);
+        long cause = causes == null ? 0 : FailureGroup.cause(causes.fingerprint(), failure, name());
+        failedWith = causes;
+        result = new Result(
+                worker.name(),
+                attempt.token(),
+                attempt.turnKey(),
+                state,
+                next,
+                failure,
+                outcome,
+                millis,
+                traceId,
+                cause);
+    }
+
+    /** Writes the state of a finished worker. Only the console shows that state, so a failure to write it is no reason to repeat the turn. */
     private byte @Nullable [] lastState(S after, Decoded<S> before) {
         try {
             return kind.write(after, before);
@@ -194,7 +159,7 @@ public final class RunningTurn<S> implements Turn {
         }
     }
 
-    /** The {@link ScheduleReview} does the same, but only for workers that are not due yet. */
+    /** Corrects a stored deadline that was rounded down. {@link ScheduleReview} does the same, but only for workers that are not due yet. */
     private void roundUpDeadline(S state) {
         try {
             if (At.mayBeTruncated(deadline) && kind.timing(state) instanceof At at) {
@@ -209,99 +174,9 @@ public final class RunningTurn<S> implements Turn {
         return new Deadline(time, entry.schedule(), entry.plannedAt());
     }
 
-    private synchronized boolean begin() {
-        if (cancelled || (!withdrawn.isEmpty() && withdrawn.contains(token()))) {
-            return false;
-        }
-        CURRENT.set(this);
-        thread = Thread.currentThread();
-        beganAt = clock.millis();
-        nanos = epochNanos();
-        if (interruption != null) {
-            thread.interrupt();
-        }
-        return true;
-    }
-
     private long epochNanos() {
         Instant now = clock.instant();
         return now.getEpochSecond() * 1_000_000_000 + now.getNano();
-    }
-
-    /** Notes that no result will come, as the thread ends with an error. Needs no memory. */
-    void abandon() {
-        isAbandoned = true;
-    }
-
-    boolean isAbandoned() {
-        return isAbandoned;
-    }
-
-    /** Prevents the attempt, and returns false if it has begun. */
-    synchronized boolean cancel() {
-        cancelled = !hasBegun();
-        return cancelled;
-    }
-
-    /** Interrupts an attempt that takes too long, and logs once if that does not end it. */
-    synchronized void enforceTimeout(long now) {
-        if (thread == null || now - beganAt <= kind.settings().timeout().toMillis() || isStuck) {
-            return;
-        }
-        if (interruption == null) {
-            interrupt("Interrupted after %d s, the limit of dispatch.workers.%s.timeout"
-                    .formatted((now - beganAt) / 1_000, kind.name()));
-        } else {
-            isStuck = true;
-            log.warn(
-                    "A turn of {} ({}) is stuck: the thread {} ignores its interrupt. The worker waits until that thread or this instance ends",
-                    name(),
-                    kind.name(),
-                    thread.getName());
-        }
-    }
-
-    private synchronized void end(Outcome outcome, byte @Nullable [] state, Deadline next, @Nullable Causes causes) {
-        thread = null;
-        var unused = Thread.interrupted(); // meant for this turn, not for the next one in this thread
-        CURRENT.remove();
-        nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
-        int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
-        String failure = causes == null ? "" : Objects.requireNonNullElseGet(interruption, causes::message);
-        long cause = causes == null ? 0 : FailureGroup.cause(causes.fingerprint(), failure, name());
-        failedWith = causes;
-        result = new Result(worker.name(), attempt.token(), state, next, failure, outcome, millis, traceId, cause);
-    }
-
-    /** Interrupts the attempt once, now or when it begins. */
-    synchronized void interrupt(String reason) {
-        if (interruption == null) {
-            interruption = reason;
-            if (thread != null) {
-                thread.interrupt();
-            }
-        }
-    }
-
-    /** Returns what undoes all later calls of {@link #next} and {@link #finish}. */
-    Runnable savepoint() {
-        Duration savedDelay = delay;
-        boolean savedFinishes = finishes;
-        return () -> {
-            delay = savedDelay;
-            finishes = savedFinishes;
-            statesOfFailedTries.add(Objects.requireNonNull(stateOfTry));
-        };
-    }
-
-    /** Reads the state again if a failed try has had this object, because that try may have modified it. */
-    @Nullable
-    Object stateForTry(@Nullable Object given) {
-        if (statesOfFailedTries.stream().noneMatch(state -> state == given)) {
-            return given;
-        }
-        stateOfTry = kind.codec().read(entry.state()).state();
-        return stateOfTry;
     }
 
     @Override
@@ -339,5 +214,90 @@ public final class RunningTurn<S> implements Turn {
     @Override
     public void finish() {
         finishes = true;
+    }
+
+    /** Returns a task that undoes all later calls of {@link #next} and {@link #finish}. */
+    Runnable savepoint() {
+        Duration savedDelay = delay;
+        boolean savedFinishes = finishes;
+        return () -> {
+            delay = savedDelay;
+            finishes = savedFinishes;
+            statesOfFailedTries = new ArrayList<>(statesOfFailedTries);
+            statesOfFailedTries.add(Objects.requireNonNull(stateOfTry));
+        };
+    }
+
+    /** Reads the state again if a failed try has had this object, because that try may have modified it. */
+    @Nullable
+    Object stateForTry(@Nullable Object given) {
+        if (statesOfFailedTries.stream().noneMatch(state -> state == given)) {
+            return given;
+        }
+        stateOfTry = kind.codec().read(entry.state()).state();
+        return stateOfTry;
+    }
+
+    /** The wait for a connection pool does not count towards the timeout. */
+    void enforceTimeout(long now) {
+        control.enforceTimeout(kind, name(), now - poolWaitMillis());
+    }
+
+    /** Whether the attempt, which must have ended, took longer than its timeout. */
+    boolean isTimedOut() {
+        return TimeUnit.NANOSECONDS.toMillis(nanos) - poolWaitMillis()
+                > kind.settings().timeout().toMillis();
+    }
+
+    private long poolWaitMillis() {
+        PoolTicket ticket = poolTicket;
+        return ticket == null ? 0 : ticket.waitedMillis();
+    }
+
+    /** The milliseconds from the deadline until the attempt began, or until now if it has not begun. */
+    long lateness(long now) {
+        return (control.hasBegun() ? control.beganAt() : now) - entry.dueSince(attempt.dueAt());
+    }
+
+    /** How long the attempt took. */
+    long nanos() {
+        return nanos;
+    }
+
+    boolean wasAttempted() {
+        return wasAttempted;
+    }
+
+    boolean hasResult() {
+        return result != null;
+    }
+
+    /** The result of the attempt, which must have ended. */
+    Result result() {
+        return Objects.requireNonNull(result);
+    }
+
+    /** Why the attempt has failed; null if it has not. */
+    @Nullable
+    Causes failedWith() {
+        return failedWith;
+    }
+
+    /** The trace that has enlisted the worker; null without one, and after the first turn. */
+    @Nullable
+    String trace() {
+        return attempt.trace();
+    }
+
+    int rosterKey() {
+        return rosterKey;
+    }
+
+    long token() {
+        return attempt.token();
+    }
+
+    boolean isSuspect() {
+        return entry.isSuspect();
     }
 }

@@ -2,8 +2,7 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Results;
+import dev.dispatch.engine.roster.NewDeadline;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -22,9 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies schedules that a deploy has changed to the waiting workers of one kind. The youngest instance has the version that is being
- * deployed, so only that one reviews. It starts again when another instance leaves, which may have set deadlines by an older version. Not
- * thread-safe.
+ * Applies schedules that a deploy has changed to the waiting workers of one kind. Only the youngest instance reviews, because it has
+ * the version that is being deployed. The review starts again when an instance leaves, because that instance may have set deadlines
+ * by the old version. Not thread-safe.
  */
 final class ScheduleReview<S> {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -50,7 +49,7 @@ final class ScheduleReview<S> {
     }
 
     /**
-     * Reviews the rosters that need it. Expected every few seconds.
+     * Reviews the rosters that need it. Must be called every few seconds.
      *
      * @param present the processes of the instances with this kind, the youngest last
      */
@@ -82,7 +81,7 @@ final class ScheduleReview<S> {
     /** Returns false if a worker has changed meanwhile, and needs another review. */
     private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
         long now = clock.millis();
-        List<Result> changes = new ArrayList<>();
+        List<NewDeadline> changes = new ArrayList<>();
         for (WorkerSnapshot worker : page) {
             WorkerEntry entry = WorkerEntry.of(worker);
             if (entry.attempt() != null || entry.isFailing() || worker.nextTurnAt() <= now) {
@@ -91,9 +90,9 @@ final class ScheduleReview<S> {
             try {
                 Deadline before = entry.deadline(worker.nextTurnAt());
                 Timing timing = kind.timing(kind.read(worker).state());
-                Deadline next = timing.afterDeploy(before, entry.lastDueAt(), now, place(worker.name()));
+                Deadline next = timing.afterDeploy(before, entry.lastDueAt(), now, spread(worker.name()));
                 if (!next.equals(before)) {
-                    changes.add(Result.ofDeadline(worker.name(), entry.revision(), next));
+                    changes.add(new NewDeadline(worker.name(), entry.revision(), next));
                 }
                 findings.moved += next.at() == before.at() ? 0 : 1;
                 findings.kept += timing.hasGiven(next) ? 0 : 1;
@@ -107,11 +106,11 @@ final class ScheduleReview<S> {
             }
         }
         return changes.isEmpty()
-                || rosters.sum(Map.of(key, new WorkerCommand.RescheduleWorkers(Results.of(changes)))) == changes.size();
+                || rosters.sum(Map.of(key, new WorkerCommand.RescheduleWorkers(changes))) == changes.size();
     }
 
-    /** From 0 to 1, and spread evenly also for similar names. */
-    private static double place(String name) {
+    /** Hashes a name to a number from 0 to 1, which spreads the new deadlines evenly, also for similar names. */
+    private static double spread(String name) {
         return ((name.hashCode() * 0x9E3779B97F4A7C15L) >>> Integer.SIZE) / 0x1p32;
     }
 

@@ -7,20 +7,25 @@ import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.worker.Workers;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a start that would spell the fields of a kind in another way than its workers have them, such as with another naming strategy. It
- * looks at a sample. A state that it misses is refused when it is read.
+ * Refuses the start if the existing states of a kind were written with another naming strategy of Jackson. It checks only a sample.
+ * Any other such state is refused when it is read.
  */
 public final class SpellingCheck {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
     private SpellingCheck() {}
 
-    /** Asks the other instances, or else the store. */
+    /** Checks a sample from the other instances, or else from the store. Must be called before this instance loads rosters. */
     public static void run(WorkerKind<?> kind, Rosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
         List<byte[]> states = hasOthers ? sample(rosters) : List.of();
         if (states.isEmpty() && store.isPresent()) {
@@ -44,7 +49,10 @@ public final class SpellingCheck {
                 .submit(rosters.all(), new RosterQuery.SelectWorkers(any, 1))
                 .toCompletableFuture()
                 .completeOnTimeout(Map.of(), 2, TimeUnit.SECONDS)
-                .exceptionally(failure -> Map.of())
+                .exceptionally(failure -> {
+                    log.debug("Could not sample the states at the other instances", failure);
+                    return Map.of();
+                })
                 .join()
                 .values()
                 .stream()

@@ -3,487 +3,303 @@ package dev.dispatch.engine.turn;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.pool.PoolGate;
+import dev.dispatch.engine.pool.PoolLimit;
 import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Queue;
-import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Runs the turns of one kind that are due at this instance. It exchanges results for due turns with the rosters that live here. An exchange waits
- * for the backups, so a turn begins only when no crash can undo the one before. It costs the same whatever it carries, so a busy
- * kind keeps a {@link Pace}. At rest, the loop sleeps until a deadline, or until a roster or the {@link ClusterWatch} wakes it.
+ * Drives the turns of one kind at this instance. A turn takes this path:
  *
- * <p>One thread decides. The answers of rosters reach it through a queue, and other threads take the turns.
+ * <ol>
+ *   <li>{@link #sendDueExchanges} asks each roster with a due worker for turns.
+ *   <li>The roster marks the attempts as running, and answers when its backups agree. So a turn begins only when no crash can undo the one before.
+ *   <li>{@link #startTurns} passes each attempt to another thread, where {@link RunningTurn} calls the worker.
+ *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
+ * </ol>
+ *
+ * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
+ * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
  */
 final class TurnLoop<S> {
-    private static final long STEP_MILLIS = 2;
     private static final long RETRY_MILLIS = 20;
-    private static final long CHECK_MILLIS = 1_000;
-    private static final int PARALLEL_EXCHANGES = 4;
 
-    /** Answers are only noted, so they need no thread of their own. */
-    private static final Executor HERE = Runnable::run;
-
-    private static final Comparator<RosterLink> BY_DEADLINE = Comparator.comparingLong(roster -> roster.nextTurnAt);
+    /** The interval at which timeouts are enforced and metrics are updated. */
+    private static final long MONITOR_MILLIS = 1_000;
 
     private final WorkerKind<S> kind;
     private final RosterClient client;
-    private final Instances instances;
-    private final ClusterWatch cluster;
     private final @Nullable Committer committer;
     private final InstantSource clock;
     private final KindMetrics metrics;
-    private final ErrorHandler failures;
-    private final PoolLimit pools;
-    private final @Nullable RateLimit<RunningTurn<?>> rate;
-    private final TurnThreads threads;
-    private final Thread thread;
-    private final Sweeps sweeps;
-    private final Pace pace = new Pace();
-    private final Map<Integer, RosterLink> rosters = new HashMap<>();
-    private final Queue<Runnable> messages = new ConcurrentLinkedQueue<>();
-    private Runnable wake;
-    private Set<UUID> processes = Set.of();
-    private boolean isOutnumbered;
-    private Permit permit = Permit.PENDING;
-    private boolean wasSuspended;
-    private boolean takesTurns;
-    private boolean isEnding;
-    private boolean isStopping;
+    private final ErrorHandler errors;
+    private final EventLoop events;
+    private final RosterLinks links;
+    private final ClusterTracker cluster;
+    private final TurnExecutor executor;
+    private final ExchangeRounds rounds = new ExchangeRounds();
 
+    private boolean isApplicationReady;
+    private boolean isDraining;
+    private boolean hasDrainTimedOut;
+    private boolean hasStepFailed;
+
+    /** Each attempt has a fencing token, by which its roster recognizes the result. */
     private long nextToken;
+
     private long activeAt;
-    private boolean wasCutShort;
-    private long checkedAt;
-    private long failedAt;
+    private long monitoredAt;
+    private long exchangeFailedAt;
 
-    /** Whether a free thread need not wake the loop: the next step comes soon, and no turn waits for a thread. */
-    private volatile boolean isBusy;
+    /** Whether an idle thread need not wake the loop, because the next step comes soon and no due turn waits for a thread. */
+    private volatile boolean stepsSoon;
 
-    private volatile boolean hasClusterChanged = true;
-    private volatile boolean isWoken;
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
-    private volatile boolean isStopped;
 
     /**
      * Starts nothing yet.
      *
      * @param committer null without a store
-     * @param gates of the application's connection pools
+     * @param pools a gate for each connection pool of the application
      * @param rate null if the kind has none
      */
     TurnLoop(
             WorkerKind<S> kind,
             RosterClient client,
-            ClusterWatch cluster,
             @Nullable Committer committer,
             InstantSource clock,
-            Executor executor,
-            List<PoolGate> gates,
+            Executor threads,
+            List<PoolGate> pools,
             @Nullable RateLimit<RunningTurn<?>> rate,
             KindMetrics metrics,
-            ErrorHandler failures) {
+            ErrorHandler errors) {
         this.kind = kind;
         this.client = client;
-        this.instances = client.instances();
-        this.cluster = cluster;
         this.committer = committer;
         this.clock = clock;
         this.metrics = metrics;
-        this.failures = failures;
-        this.nextToken = instances.process().getMostSignificantBits() >>> 2; // far from those of other processes
-        this.thread = new Thread(this::run, "workers-" + kind.name());
-        this.wake = () -> {
-            isWoken = true;
-            LockSupport.unpark(thread);
-        };
-        this.pools = new PoolLimit(gates, kind.settings().limit(), clock);
-        this.rate = rate;
-        this.sweeps = new Sweeps(client.rosters(), clock, this::tell, failures);
-        this.threads = new TurnThreads(kind.settings().limit(), executor, pools, () -> {
-            if (!isBusy) {
-                wake.run();
+        this.errors = errors;
+        // Far from the tokens of other processes
+        this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
+        this.events = new EventLoop("workers-" + kind.name(), this::step, errors);
+        this.links = new RosterLinks(client.rosters(), new RosterSweeper(client.rosters(), clock, events, errors));
+        this.cluster = new ClusterTracker(client, links, this::interrupt);
+        PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
+        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, () -> {
+            if (!stepsSoon) {
+                events.wake();
             }
         });
     }
 
-    /** Has a simulator take the place of the thread. It calls {@link #step} soon after each call of {@code stepSoon}. */
-    void simulate(Runnable stepSoon) {
-        wake = stepSoon;
+    TurnLoop(
+            WorkerKind<S> kind,
+            RosterClient client,
+            ClusterWatch unused,
+            @Nullable Committer committer,
+            InstantSource clock,
+            Executor threads,
+            List<PoolGate> pools,
+            @Nullable RateLimit<RunningTurn<?>> rate,
+            KindMetrics metrics,
+            ErrorHandler errors) {
+        this(kind, client, committer, clock, threads, pools, rate, metrics, errors);
     }
 
-    /** Looks after the rosters that live here, but takes no turns yet. */
-    void start() {
-        thread.start();
-    }
-
-    /** Has the loop look at the cluster and its rosters. */
-    void noticeChange() {
-        hasClusterChanged = true;
-        wake.run();
-    }
-
-    void takeTurns() {
-        tell(() -> takesTurns = true);
-    }
-
-    /** Takes no more turns, and returns those that have not begun. Results are still delivered. */
-    void endTurns() {
-        tell(() -> {
-            isEnding = true;
-            rosters.values().forEach(RosterLink::hurry);
-            cancelWaiting();
-        });
-    }
-
-    /** Takes back {@link #endTurns}. */
-    void resumeTurns() {
-        tell(() -> {
-            isEnding = false;
-            haveTurnsEnded = false;
-        });
-    }
-
-    private void cancelWaiting() {
-        rosters.values().forEach(RosterLink::cancelWaiting);
-        if (rate != null) {
-            rate.clear();
-        }
-    }
-
-    /** Whether, after {@link #endTurns}, all turns have ended, and their rosters know it. */
-    boolean haveTurnsEnded() {
-        return haveTurnsEnded;
-    }
-
-    /** Whether this instance has no rosters, and has delivered the results of all its turns. */
-    boolean isIdle() {
-        return isIdle;
-    }
-
-    /** Also tells the rosters that this instance stops, because a turn may ignore its interrupt. */
-    void interruptTurns() {
-        tell(() -> {
-            isStopping = true;
-            interrupt("Interrupted, as its instance stopped");
-        });
-    }
-
-    private void interrupt(String reason) {
-        cancelWaiting();
-        rosters.values().forEach(roster -> roster.interrupt(reason));
-    }
-
-    void stop() {
-        isStopped = true;
-        LockSupport.unpark(thread);
-    }
-
-    private void tell(Runnable message) {
-        messages.add(message);
-        wake.run();
-    }
-
-    private void run() {
-        while (!isStopped) {
-            long pause = RETRY_MILLIS;
-            isWoken = false;
-            try {
-                pause = step();
-            } catch (RuntimeException | Error e) {
-                failures.handleError(e);
-            }
-            if (!isWoken) { // a lock within the step may have used up the permit
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
-            }
-        }
-    }
-
-    /** Returns how long nothing is to do, in milliseconds. The wall clock may have stepped back since the last call. */
+    /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */
     long step() {
-        if (wasCutShort) {
-            // An error may have dropped an exchange or turns on their way
-            hasClusterChanged = true;
-            rosters.values().forEach(RosterLink::repeat);
-            cancelWaiting();
+        if (hasStepFailed) { // the error may have dropped an exchange, or turns on their way to a thread
+            links.invalidate();
+            links.forEach(RosterLink::resync);
+            cancelQueued();
         }
-        wasCutShort = true;
-        long pause = decide();
-        wasCutShort = false;
-        return pause;
-    }
-
-    private long decide() {
-        isBusy = false;
-        for (Runnable message = messages.poll(); message != null; message = messages.poll()) {
-            message.run();
-        }
+        hasStepFailed = true;
+        stepsSoon = false;
+        events.runTasks();
         long now = clock.millis();
-        for (RunningTurn<?> turn = threads.takeEnded(now); turn != null; turn = threads.takeEnded(now)) {
-            turn.abandon(); // counts only if the next line fails
-            Objects.requireNonNull(rosters.get(turn.roster()))
-                    .end(turn, isEnding, isEnding ? now : pace.soonest(now), isEnding ? 0 : pace.rideMillis());
-            metrics.count(turn, now);
-            pace.ended(turn.result().next().at(), now);
-            activeAt = now;
-        }
-        if (rate != null) {
-            threads.add(rate.release());
-        }
-        pools.adjust(now);
-        // A thread that goes on with a waiting turn does not wake the loop, and neither does a turn that reaches a pool
-        boolean polls = threads.hasWaiting()
-                || (threads.busy() > 0 && pools.limit() < kind.settings().limit());
-        long pause = polls ? PoolLimit.ADJUST_MILLIS : Long.MAX_VALUE;
-        pause = threads.grow(now) ? STEP_MILLIS : pause;
-        noticeSuspension();
-        noticePermit();
-        if (!permit.isGranted() || !client.isWritable() || Math.abs(now - failedAt) < RETRY_MILLIS) {
-            if (hasClusterChanged) {
-                noticeMoves();
-            }
-            check(now);
-            haveTurnsEnded |=
-                    isEnding && permit.isDenied() && running().findAny().isEmpty();
-            return Math.min(pause, RETRY_MILLIS);
-        }
-        if (noticeProcesses() || hasClusterChanged) {
-            hasClusterChanged = false;
-            sweeps.hurry();
-            sweep(now);
-        } else if (sweeps.untilNext(now) <= 0) {
-            sweep(now);
-        }
-        check(now);
-        rosters.values().removeIf(RosterLink::canBeForgotten);
-        pause = Math.min(pause, exchangeAll(now));
-        isIdle = rosters.isEmpty();
-        haveTurnsEnded = isEnding && rosters.values().stream().allMatch(RosterLink::isSettled);
-        if (Math.abs(now - activeAt) < 2 * CHECK_MILLIS) { // a last check sees that nothing runs
-            pause = Math.min(pause, CHECK_MILLIS - Math.abs(now - checkedAt));
-        }
-        return Math.max(1, Math.min(pause, sweeps.untilNext(now)));
+        collectResults(now);
+        long pause = executor.startQueued(now);
+        boolean mayFetch = cluster.checkGate() && !isBackingOff(now);
+        pause = Math.min(pause, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
+        hasStepFailed = false;
+        return Math.max(1, pause);
     }
 
-    /** Begins the exchanges that are due, and returns how long no other one will be. */
-    private long exchangeAll(long now) {
-        // The oldest deadlines first, if there are more than threads
-        List<RosterLink> ordered = new ArrayList<>(rosters.values());
-        ordered.sort(BY_DEADLINE);
-        long served = isEnding ? now : pace.serve(nextAfter(pace.served()), now);
-        int capacity = capacity();
+    private long stepWhileOpen(long now) {
+        cluster.checkMembers();
+        links.refresh(nextToken, now);
+        monitor(now);
+        long pause = sendDueExchanges(now);
+        isIdle = links.isEmpty();
+        haveTurnsEnded = isDraining && links.areIdle();
+        if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
+            pause = Math.min(pause, MONITOR_MILLIS - Math.abs(now - monitoredAt));
+        }
+        return Math.min(pause, links.millisUntilRefresh(now));
+    }
+
+    /**
+     * Results normally wait until the gate opens. But an instance that stops may never get its permit back, and its rosters can outlive it. So it
+     * delivers its results without asking for turns. That is as safe as an exchange that the network has delayed: the roster checks the tokens.
+     */
+    private long stepWhileClosed(long now) {
+        links.refreshLocally();
+        monitor(now);
+        boolean canDeliver = client.gate().hasEnoughInstances();
+        if (isDraining && !cluster.permit().isGranted() && canDeliver && !isBackingOff(now)) {
+            links.forEach(link -> {
+                if (link.mustDeliver(now)) {
+                    send(link, null, now);
+                }
+            });
+        }
+        haveTurnsEnded |=
+                isDraining && cluster.permit().isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
+        return RETRY_MILLIS;
+    }
+
+    private boolean isBackingOff(long now) {
+        return Math.abs(now - exchangeFailedAt) < RETRY_MILLIS;
+    }
+
+    /** Returns the milliseconds until the next exchange is due. */
+    private long sendDueExchanges(long now) {
+        long dueBy = isDraining ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
+        boolean takesTurns = isApplicationReady && !isDraining && !cluster.isSuspended();
+        int capacity = takesTurns ? executor.capacity(links) : 0;
         boolean hasBacklog = false;
         boolean hasTurns = false;
-        for (RosterLink roster : ordered) {
-            if (roster.mustTell(served) || (roster.isDue(served) && capacity > queueLength() / PARALLEL_EXCHANGES)) {
-                exchange(roster, capacity, now);
-                capacity -= roster.requested();
+        for (RosterLink link : links.byDeadline()) {
+            if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity >= executor.minBatch())) {
+                send(link, requestTurns(link, capacity), now);
+                capacity -= link.requestedTurns();
             }
-            hasBacklog |= roster.isDue(served);
-            hasTurns |= roster.turns() > 0;
-            activeAt = !roster.isSettled() || roster.hasDueTurns(now) ? now : activeAt;
+            hasBacklog |= link.canFetch(dueBy);
+            hasTurns |= link.turnCount() > 0;
+            activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
-        long next = nextAfter(served);
-        long round = isEnding ? now : pace.nextRoundAt();
-        long pause = hasTurns && round > now ? round - now : next == Roster.NEVER ? next : Math.max(next, round) - now;
-        if (rate != null) {
-            boolean isDue = ordered.stream().anyMatch(roster -> roster.hasDueTurns(served));
-            pause = Math.min(pause, rate.reserve(isDue, room() > 0));
-        }
-        isBusy = !hasBacklog && (pause <= RETRY_MILLIS || (hasTurns && round > now));
+
+        // While turns run, the next round will probably have results to deliver
+        long nextRound = isDraining ? now : rounds.nextRoundAt();
+        boolean awaitsRound = hasTurns && nextRound > now;
+        long next = awaitsRound ? nextRound : Math.max(links.nextExchangeAfter(dueBy), nextRound);
+        long pause = Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
+        stepsSoon = !hasBacklog && (pause <= RETRY_MILLIS || awaitsRound);
         return pause;
     }
 
-    private long nextAfter(long served) {
-        long next = Roster.NEVER;
-        for (RosterLink roster : rosters.values()) {
-            next = Math.min(next, roster.nextAfter(served));
-        }
-        return next;
+    private Exchange.Request requestTurns(RosterLink link, int capacity) {
+        int limit = Math.min(capacity, Math.min(executor.maxBatch(), link.forecast.turnsToRequest()));
+        // Workers that are suspected of crashing instances run one at a time, so that the next crash shows the culprit
+        boolean takesSuspect = link.forecast.hasSuspect() && !links.runsSuspect();
+        boolean isStoreReachable = committer != null && committer.outage() == null;
+        return new Exchange.Request(
+                cluster.processes(),
+                cluster.mayBeOutnumbered(),
+                limit,
+                takesSuspect,
+                kind.settings().awaitStore(),
+                isStoreReachable);
     }
 
-    /**
-     * After a freeze, other instances may have repeated the turns that run here. This instance takes no turns, and tells its rosters that it may be
-     * outnumbered: else a caller's change here would win the merge against all that the others did meanwhile.
-     */
-    private void noticeSuspension() {
-        boolean suspends = cluster.isSuspended();
-        if (suspends && !wasSuspended) {
-            interrupt("Interrupted, as its instance was frozen");
-        }
-        if (suspends != wasSuspended) {
-            rosters.values().forEach(RosterLink::repeat);
-        }
-        wasSuspended = suspends;
-    }
-
-    /** Another side repeats the turns of an instance that may not act. An exchange from before a loss is repeated. */
-    private void noticePermit() {
-        Permit present = instances.permit();
-        if (present.isDenied() && !permit.isDenied()) {
-            interrupt("Interrupted, as its instance was cut off from the others");
-        }
-        if (present.since() != permit.since()) {
-            rosters.values().forEach(RosterLink::repeat);
-        }
-        permit = present;
-    }
-
-    /**
-     * Returns whether processes have come or gone. Each roster must learn it, as it may wait for a turn of a lost one. An exchange that is
-     * under way would wait some seconds for a lost backup.
-     */
-    private boolean noticeProcesses() {
-        Set<UUID> present = instances.processes();
-        if (present.equals(processes)) {
-            return false;
-        }
-        processes = present;
-        isOutnumbered = instances.isOutnumbered();
-        rosters.values().forEach(RosterLink::repeat);
-        return true;
-    }
-
-    private Stream<RunningTurn<?>> running() {
-        return rosters.values().stream().flatMap(RosterLink::running);
-    }
-
-    /** How many more turns this instance can take. */
-    private int capacity() {
-        if (rate == null) {
-            return room();
-        }
-        int requested =
-                rosters.values().stream().mapToInt(RosterLink::requested).sum();
-        return Math.max(0, Math.min(room(), rate.capacity() - requested));
-    }
-
-    /** The same without regard to the rate: one for each thread, and as many as begin soon after them. */
-    private int room() {
-        int present = 0;
-        for (RosterLink roster : rosters.values()) {
-            present += roster.turns();
-        }
-        return !takesTurns || isEnding || wasSuspended ? 0 : Math.max(0, pools.limit() + queueLength() - present);
-    }
-
-    /** With a rate, no turn waits for a thread: the queue could become a burst. */
-    private int queueLength() {
-        return rate == null ? threads.queueLength() : 0;
-    }
-
-    private void check(long now) {
-        if (Math.abs(now - checkedAt) >= CHECK_MILLIS) {
-            checkedAt = now;
-            rosters.values().forEach(roster -> roster.dropLost(now));
-            running().forEach(turn -> turn.enforceTimeout(now - pools.heldMillis(turn, now)));
-            long waitMillis = rosters.values().stream()
-                    .mapToLong(roster -> roster.waitMillis(now))
-                    .max()
-                    .orElse(0);
-            metrics.report(threads.busy(), waitMillis, obstacle(), now);
-        }
-    }
-
-    /** What may keep due turns from beginning; null if nothing is known, or if that is intended. */
-    private @Nullable String obstacle() {
-        String prefix = "dispatch.workers." + kind.name();
-        if (!takesTurns || isEnding || permit.isDenied()) {
-            return null;
-        }
-        if (!instances.areEnough()) {
-            return instances.shortage();
-        }
-        String pool = pools.obstacle();
-        if (pool != null) {
-            return pool;
-        }
-        if (threads.busy() >= kind.settings().limit()) {
-            return "%d run at once; %s.limit can allow more"
-                    .formatted(kind.settings().limit(), prefix);
-        }
-        if (rate != null && rate.isReached()) {
-            return "they have reached their rate; %s.rate can allow more".formatted(prefix);
-        }
-        return kind.settings().awaitStore()
-                ? "each waits for the store, as %s.await-store says".formatted(prefix)
-                : null;
-    }
-
-    /** Returns the keys of the rosters that live here. */
-    private Set<Integer> noticeMoves() {
-        Set<Integer> own = client.rosters().own();
-        own.forEach(key -> rosters.computeIfAbsent(key, RosterLink::new));
-        rosters.values().forEach(roster -> roster.setOwn(own.contains(roster.key)));
-        return own;
-    }
-
-    /** Finds rosters that have moved here or away, or were replaced. */
-    private void sweep(long now) {
-        Set<Integer> own = noticeMoves();
-        long token = nextToken;
-        sweeps.sweep(
-                own, now, reports -> rosters.values().forEach(roster -> roster.swept(reports.get(roster.key), token)));
-    }
-
-    private void exchange(RosterLink roster, int capacity, long now) {
-        int share = Math.max(queueLength(), pools.limit()) / PARALLEL_EXCHANGES + 1;
-        int limit = Math.min(capacity, Math.min(share, roster.wanted()));
-        boolean takesSuspect = roster.hasSuspect && rosters.values().stream().noneMatch(RosterLink::runsSuspect);
-        Exchange exchange = roster.begin(
-                new Placement(instances.self().id(), instances.self().city(), Instant.ofEpochMilli(now)),
+    /** Sends the buffered results to a roster, with a request for turns unless that is null. */
+    private void send(RosterLink link, Exchange.@Nullable Request request, long now) {
+        Instances instances = client.instances();
+        Placement here = new Placement(instances.self().id(), instances.self().city(), Instant.ofEpochMilli(now));
+        Exchange exchange = link.beginExchange(
+                here,
                 instances.process(),
                 instances.host(),
-                new Exchange.Request(
-                        processes,
-                        isOutnumbered || wasSuspended,
-                        limit,
-                        takesSuspect,
-                        kind.settings().awaitStore(),
-                        committer != null && committer.outage() == null),
+                request,
                 nextToken,
-                permit.since(),
-                isStopping);
-        nextToken += limit + 1;
+                cluster.permit().since(),
+                hasDrainTimedOut);
+        nextToken += (request == null ? 0 : request.limit()) + 1;
         client.rosters()
-                .exchange(roster.key, exchange, watcher(roster, exchange))
-                .whenCompleteAsync((answer, failure) -> tell(() -> answered(roster, exchange, answer, failure)), HERE);
+                .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
+                .whenCompleteAsync(
+                        (answer, failure) -> events.execute(() -> onAnswer(link, exchange, answer, failure)),
+                        Runnable::run);
     }
 
-    private Exchange.Watcher watcher(RosterLink roster, Exchange exchange) {
-        long token = exchange.firstToken(); // the roster must not keep the results
+    private void onAnswer(RosterLink link, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
+        if (!link.isInFlight(exchange)) {
+            return; // a newer exchange has replaced it
+        }
+        Permit permit = client.gate().permit();
+        boolean isLastDelivery = isDraining && permit.isDenied();
+        if (!permit.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
+            retryLater(link); // an instance was lost, so a backup that lacks this exchange may take over
+        } else if (failure != null) {
+            retryLater(link);
+            errors.handleError(failure);
+        } else {
+            startTurns(link, answer);
+        }
+    }
+
+    private void retryLater(RosterLink link) {
+        link.resync();
+        exchangeFailedAt = clock.millis();
+    }
+
+    private void startTurns(RosterLink link, Exchange.Answer answer) {
+        List<RunningTurn<S>> turns = new ArrayList<>();
+        if (!isDraining && link.isOwn()) {
+            answer.due()
+                    .forEach(worker ->
+                            turns.add(new RunningTurn<>(kind, link.key, worker, link.attempts.withdrawn, clock)));
+        }
+        link.completeExchange(answer, turns, clock.millis());
+        executor.submit(turns);
+        if (!answer.isAtHome()) {
+            links.invalidate();
+        }
+        if (answer.awaitsSave() && kind.settings().awaitStore() && committer != null) {
+            committer.requestSave(kind.name(), link.key);
+        }
+    }
+
+    private void collectResults(long now) {
+        for (RunningTurn<?> turn = executor.pollEnded(now); turn != null; turn = executor.pollEnded(now)) {
+            turn.control.abandon(); // matters only if an error keeps the link from taking the result
+            RosterLink link = links.of(turn);
+            if (!isDraining) {
+                link.addResult(turn, rounds.earliestDeadline(now), rounds.piggybackMillis());
+            } else if (turn.result().isFailure()) {
+                link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
+            } else {
+                link.addResult(turn, now, 0);
+            }
+            metrics.count(turn, now);
+            rounds.recordTurn(turn.result().next().at(), now);
+            activeAt = now;
+        }
+    }
+
+    /** The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which holds all results. */
+    private Exchange.Watcher watcher(RosterLink link, long tokenOfExchange) {
         return new Exchange.Watcher() {
             @Override
             public void dueAt(long time) {
-
-                tell(() -> roster.announce(token, Math.max(time, pace.soonest(clock.millis()))));
+                events.execute(() ->
+                        link.onAnnouncement(tokenOfExchange, Math.max(time, rounds.earliestDeadline(clock.millis()))));
             }
 
             @Override
-            public void withdrawn(long attempt) {
-                roster.withdrawn.add(attempt); // not by a message: the caller of pause may return before the next step
-                tell(roster::cancelWithdrawn);
+            public void withdrawn(long token) {
+                link.attempts.withdrawn.add(token); // at once, because a call of pause may return before the next step
+                events.execute(link::cancelWithdrawn);
             }
 
             @Override
@@ -493,38 +309,86 @@ final class TurnLoop<S> {
         };
     }
 
-    private void answered(RosterLink roster, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
-        if (!roster.awaits(exchange)) {
-            return; // it was repeated
-        }
-        if (!instances.permit().isGrantedSince(exchange.epoch())) {
-            roster.repeat(); // its backup may have been lost, and go on without these turns
-        } else if (failure != null) {
-            roster.repeat();
-            failedAt = clock.millis();
-            failures.handleError(failure);
-        } else {
-            accept(roster, answer);
+    private void monitor(long now) {
+        if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
+            monitoredAt = now;
+            links.forEach(link -> link.enforceTimeouts(now));
+            metrics.report(executor.busyThreads(), links.sampleLongestWait(now), describeBottleneck(), now);
         }
     }
 
-    private void accept(RosterLink roster, Exchange.Answer answer) {
-        List<RunningTurn<S>> turns = new ArrayList<>();
-        if (!isEnding && roster.isOwn()) {
-            answer.due()
-                    .forEach(worker -> turns.add(new RunningTurn<>(kind, roster.key, worker, roster.withdrawn, clock)));
+    /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */
+    private @Nullable String describeBottleneck() {
+        if (!isApplicationReady || isDraining || cluster.permit().isDenied()) {
+            return null;
         }
-        roster.accept(answer, turns, clock.millis());
-        if (rate == null) {
-            threads.add(turns);
-        } else {
-            rate.hold(turns);
-        }
-        if (!answer.isAtHome()) {
-            hasClusterChanged = true;
-        }
-        if (answer.awaitsSave() && kind.settings().awaitStore() && committer != null) {
-            committer.requestSave(kind.name(), roster.key);
-        }
+        return client.gate().hasEnoughInstances()
+                ? executor.describeBottleneck()
+                : client.gate().shortage();
+    }
+
+    private void cancelQueued() {
+        links.forEach(RosterLink::cancelQueued);
+        executor.dropCancelled();
+    }
+
+    private void interrupt(String reason) {
+        cancelQueued();
+        links.forEach(link -> link.interrupt(reason));
+    }
+
+    /** Wakes the loop, because the members, the gate or the owners of rosters may have changed. */
+    void noticeChange() {
+        links.invalidate();
+        events.wake();
+    }
+
+    /** Replaces {@link #start}; see {@link EventLoop#simulate}. */
+    void simulate(Runnable stepSoon) {
+        events.simulate(stepSoon);
+    }
+
+    // The life cycle, in its order. TurnRunner documents these methods
+
+    void start() {
+        events.start();
+    }
+
+    void takeTurns() {
+        events.execute(() -> isApplicationReady = true);
+    }
+
+    void endTurns() {
+        events.execute(() -> {
+            isDraining = true;
+            links.forEach(RosterLink::flush);
+            cancelQueued();
+        });
+    }
+
+    void resumeTurns() {
+        events.execute(() -> {
+            isDraining = false;
+            haveTurnsEnded = false;
+        });
+    }
+
+    void interruptTurns() {
+        events.execute(() -> {
+            hasDrainTimedOut = true; // the rosters learn it, so a turn that ignores its interrupt counts as no crash
+            interrupt("Interrupted, as its instance stopped");
+        });
+    }
+
+    boolean haveTurnsEnded() {
+        return haveTurnsEnded;
+    }
+
+    boolean isIdle() {
+        return isIdle;
+    }
+
+    void stop() {
+        events.stop();
     }
 }

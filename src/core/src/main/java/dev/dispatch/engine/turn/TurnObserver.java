@@ -25,7 +25,7 @@ public final class TurnObserver {
     private final FailureLog failures;
     private final StackTraces stackTraces;
 
-    /** Asks for the registry only in a turn: its handlers may need the workers. */
+    /** The registry is looked up only in a turn, because its handlers may depend on the workers. */
     public TurnObserver(String kind, Supplier<ObservationRegistry> registry, Traces traces) {
         this.kind = kind;
         this.spanName = "turn " + kind;
@@ -91,7 +91,7 @@ public final class TurnObserver {
     }
 
     private void attempt(RunningTurn<?> turn, Observation observation) {
-        Causes causes = turn.attempt(observation.isNoop() ? null : traces.sampledId());
+        Causes causes = turn.callWorker(observation.isNoop() ? null : traces.sampledId());
         observation.lowCardinalityKeyValue("outcome", causes == null ? "completed" : "failed");
         if (causes != null) {
             failures.log(turn.name(), "failed: " + turn.result().failure(), causes);

@@ -85,16 +85,7 @@ public final class TurnRunner<S> {
                         executor,
                         errors);
         this.loop = new TurnLoop<>(
-                kind,
-                client,
-                context.cluster(),
-                context.committer(),
-                context.clock(),
-                executor,
-                context.pools(),
-                rate,
-                metrics,
-                errors);
+                kind, client, context.committer(), context.clock(), executor, context.pools(), rate, metrics, errors);
     }
 
     /** Begins to maintain the rosters that this instance owns, but takes no turns yet. */

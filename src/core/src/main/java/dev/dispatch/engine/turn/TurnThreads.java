@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.pool.PoolLimit;
+import dev.dispatch.engine.pool.PoolTicket;
 import java.util.Collection;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -10,44 +12,45 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that take the turns of one kind. Short turns share a few threads, as a thread costs more than such a turn. While turns wait,
- * the number of threads grows, up to the limit of the kind. Only the {@link TurnLoop} calls it.
+ * The threads that take the turns of one kind, and their queue. Short turns share a few threads, because waking a thread costs more
+ * than such a turn. While turns are queued, the number of threads grows up to the limit of the kind. Only the thread of the {@link
+ * TurnLoop} calls it.
  */
 final class TurnThreads {
-    /** If turns would wait longer, there are more threads. */
+    /** Threads are added if turns would stay in the queue for longer than this. */
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** With all threads taken, turns may wait for so long, so that an exchange carries more of them. */
+    /** The queue may hold this much work while all threads are busy, so that each exchange can carry more turns. */
     private static final double QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final int MAX_QUEUED = 2_000;
     private static final int AVERAGED_TURNS = 64;
 
-    private final Queue<RunningTurn<?>> waiting = new LinkedBlockingQueue<>(); // knows its size
+    private final Queue<RunningTurn<?>> queued = new LinkedBlockingQueue<>(); // knows its size
     private final Queue<RunningTurn<?>> ended = new ConcurrentLinkedQueue<>();
     private final AtomicInteger busy = new AtomicInteger();
 
-    /** Those of the busy threads that have not taken their first turn yet. */
+    /** How many of the busy threads have not taken their first turn yet. */
     private final AtomicInteger starting = new AtomicInteger();
 
-    private final ThreadContext context = new ThreadContext();
+    private final ThreadCleaner cleaner = new ThreadCleaner();
     private final int limit;
     private final Executor threads;
     private final PoolLimit pools;
-    private final Runnable idle;
+    private final Runnable onIdle;
     private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
     private long endedAt;
 
-    /** {@code idle} is called when a thread has no more turns. */
-    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable idle) {
+    /** {@code onIdle} is called when a thread has no more turns. */
+    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable onIdle) {
         this.pools = pools;
         this.limit = limit;
         this.threads = threads;
-        this.idle = idle;
+        this.onIdle = onIdle;
     }
 
     void add(Collection<? extends RunningTurn<?>> turns) {
-        waiting.addAll(turns);
+        queued.addAll(turns);
         if (busy.get() == 0 && !turns.isEmpty()) {
             start(1);
         }
@@ -55,7 +58,7 @@ final class TurnThreads {
 
     /** The next turn that has its result; null if there is none. */
     @Nullable
-    RunningTurn<?> takeEnded(long now) {
+    RunningTurn<?> pollEnded(long now) {
         RunningTurn<?> turn = ended.poll();
         if (turn != null) {
             endedAt = now;
@@ -69,23 +72,23 @@ final class TurnThreads {
      * for threads that can be added.
      */
     boolean grow(long now) {
-        int count = waiting.size() - starting.get();
+        int count = queued.size() - starting.get();
         if (nanosPerTurn > MAX_WAIT_NANOS) {
             start(count);
         } else if (count * nanosPerTurn > MAX_WAIT_NANOS
                 || TimeUnit.MILLISECONDS.toNanos(Math.abs(now - endedAt)) > MAX_WAIT_NANOS) {
             start(Math.min(Math.max(1, busy.get()), count));
         }
-        return busy.get() < limit && waiting.size() > starting.get();
+        return busy.get() < limit && queued.size() > starting.get();
     }
 
     /** How many turns may wait for a thread. */
-    int queueLength() {
+    int queueCapacity() {
         return (int) Math.min(MAX_QUEUED, QUEUE_NANOS / nanosPerTurn);
     }
 
-    boolean hasWaiting() {
-        return !waiting.isEmpty();
+    boolean hasQueued() {
+        return !queued.isEmpty();
     }
 
     int busy() {
@@ -94,28 +97,34 @@ final class TurnThreads {
 
     private void start(int count) {
         for (int i = 0; i < count && busy.get() < limit; i++) {
-            threads.execute(this::work);
+            threads.execute(this::runQueued);
             busy.incrementAndGet(); // only now: the system may refuse another thread
             starting.incrementAndGet();
         }
     }
 
-    private void work() {
+    private boolean run(RunningTurn<?> turn) {
+        try (PoolTicket ticket = pools.openTicket()) {
+            return turn.run(ticket);
+        }
+    }
+
+    private void runQueued() {
         starting.decrementAndGet();
         RunningTurn<?> turn = null;
         try {
-            for (turn = waiting.poll(); turn != null; turn = waiting.poll()) {
-                context.clear();
-                if (pools.run(turn)) {
+            for (turn = queued.poll(); turn != null; turn = queued.poll()) {
+                cleaner.clear();
+                if (run(turn)) {
                     ended.add(turn);
                 }
             }
         } finally {
             if (turn != null) {
-                turn.abandon();
+                turn.control.abandon();
             }
             busy.decrementAndGet();
-            idle.run();
+            onIdle.run();
         }
     }
 }

@@ -20,18 +20,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * One kind of workers, as this instance knows it.
  *
- * @param worker the bean, which may need {@link Workers} itself
+ * @param worker supplies the bean lazily, because the bean may inject {@link Workers} itself
  */
 public record WorkerKind<S>(
         String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings, TurnObserver observer) {
     private static final VarHandle TIMING = timingOfSchedule();
 
-    /** A kind that nobody observes. */
+    /** Creates a kind without observations and traces. */
     public WorkerKind(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
         this(name, worker, codec, settings, new TurnObserver(name, () -> ObservationRegistry.NOOP, Traces.NONE));
     }
 
-    /** The trace context of the calling thread, for {@code Result.ofNew}; null without a trace. */
+    /** The trace context of the calling thread, in which a new worker's first turn continues; null without a trace. */
     public @Nullable String trace() {
         return observer.traces().current();
     }
@@ -64,16 +64,16 @@ public record WorkerKind<S>(
         }
     }
 
-    /** Writes a state, unless it is too large. */
+    /** Writes a state. Throws an {@link IllegalArgumentException} if it exceeds {@code max-state}. */
     public byte[] write(S state, Decoded<S> before) {
-        return checked(codec.write(state, before));
+        return requireAllowedSize(codec.write(state, before));
     }
 
     public byte[] write(S state) {
-        return checked(codec.write(state));
+        return requireAllowedSize(codec.write(state));
     }
 
-    private byte[] checked(byte[] json) {
+    private byte[] requireAllowedSize(byte[] json) {
         if (json.length > settings.maxState().toBytes()) {
             throw new IllegalArgumentException(
                     "A state of %,d bytes is too large; dispatch.workers.%s.max-state allows %,d"

@@ -49,17 +49,17 @@ public record WorkerSettings(
 
         @DefaultValue("7d") @DurationUnit(ChronoUnit.SECONDS)
         Duration keepEnded) {
-    /** As good as never, and far from an overflow when it is added to a time, even in nanoseconds. */
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    /** The cap of durations. Adding it to a time does not overflow, even in nanoseconds. */
+    private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
-    /** As good as no limit, and far from an overflow when waiting turns are added. */
-    private static final int MOST_TURNS = 1_000_000_000;
+    /** The cap of the limit. Adding the queued turns to it does not overflow. */
+    private static final int MAX_LIMIT = 1_000_000_000;
 
     /** One attempt in eleven days. Slots far enough apart would overflow a time in nanoseconds. */
-    private static final double LOWEST_RATE = 0.000_001;
+    private static final double MIN_RATE = 0.000_001;
 
     public WorkerSettings {
-        limit = Math.min(limit, MOST_TURNS);
+        limit = Math.min(limit, MAX_LIMIT);
         timeout = capped(timeout);
         retryAfter = capped(retryAfter);
         maxRetryAfter = capped(maxRetryAfter);
@@ -67,7 +67,7 @@ public record WorkerSettings(
     }
 
     private static Duration capped(Duration duration) {
-        return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
+        return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
     }
 
     /** Reads the settings of a kind, and refuses the start if one is unknown or invalid. */
@@ -82,7 +82,7 @@ public record WorkerSettings(
         if (bound.limit < 1) {
             refuse.accept("limit", "must be positive");
         }
-        if (Double.isNaN(bound.rate) || bound.rate < LOWEST_RATE) {
+        if (Double.isNaN(bound.rate) || bound.rate < MIN_RATE) {
             refuse.accept("rate", "must be at least 0.000001");
         }
         if (bound.maxState.toBytes() < 1) {

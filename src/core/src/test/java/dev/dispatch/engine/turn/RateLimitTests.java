@@ -45,7 +45,7 @@ class RateLimitTests {
             rate.release().forEach(turn -> begins.add(now));
             int taken = Math.max(0, Math.min(due, rate.capacity()));
             due -= taken;
-            rate.hold(Collections.nCopies(taken, "turn"));
+            rate.enqueue(Collections.nCopies(taken, "turn"));
             rate.reserve(due > 0, true);
         }
     }
@@ -110,7 +110,7 @@ class RateLimitTests {
         instance.due = Integer.MAX_VALUE;
         pass(2_000, instance);
         pass(5_000);
-        instance.rate.hold(Collections.nCopies(200, "late"));
+        instance.rate.enqueue(Collections.nCopies(200, "late"));
 
         assertThat(pass(3_000, instance)).isBetween(295, 300);
         assertNoSecondHasMoreThan(103);

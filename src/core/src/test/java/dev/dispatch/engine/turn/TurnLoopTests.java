@@ -20,16 +20,19 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
-import dev.dispatch.engine.registry.ClusterWatch;
+import dev.dispatch.engine.pool.PoolLimit;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Exchange;
+import dev.dispatch.engine.roster.NewWorker;
+import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
@@ -86,8 +89,10 @@ class TurnLoopTests {
 
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
-        when(client.isWritable()).thenReturn(true);
-        when(client.instances().permit()).then(call -> permit);
+        InstanceGate gate = new InstanceGate(1, () -> 1, () -> Instance.State.ACTIVE);
+        gate.setPermitSource(() -> permit);
+        gate.setFreezeCheck(() -> isSuspended);
+        when(client.gate()).thenReturn(gate);
         when(client.instances().process()).thenReturn(PROCESS);
         when(client.instances().host()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
@@ -99,7 +104,6 @@ class TurnLoopTests {
         TurnLoop<String> loop = new TurnLoop<>(
                 new WorkerKind<>("sites", () -> worker, codec, settings),
                 client,
-                new ClusterWatch(client, () -> now, () -> isSuspended),
                 null,
                 () -> now,
                 threads,
@@ -121,12 +125,11 @@ class TurnLoopTests {
     /** The loop's roster, with workers that are due. */
     private WorkerRoster rosterOf(int workers) {
         WorkerRoster roster = new WorkerRoster();
-        List<Result> due = IntStream.range(0, workers)
-                .mapToObj(number -> Result.ofNew("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
+        List<NewWorker> due = IntStream.range(0, workers)
+                .mapToObj(number -> new NewWorker("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
                 .toList();
-        roster.enlist(UUID.randomUUID(), Results.of(due), 0);
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
         when(client.instances().self().id()).thenReturn(PROCESS);
-        when(client.instances().areEnough()).thenReturn(true);
         when(client.rosters().exchange(eq(7), any(), any()))
                 .then(call ->
                         CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))));
@@ -180,8 +183,8 @@ class TurnLoopTests {
         AtomicBoolean isWoken = new AtomicBoolean();
         loop.simulate(() -> isWoken.set(true));
 
-        Result due = Result.ofNew("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
-        roster.enlist(UUID.randomUUID(), Results.of(List.of(due)), 0);
+        NewWorker due = new NewWorker("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
         while (isWoken.getAndSet(false)) {
             loop.step();
         }
@@ -220,7 +223,7 @@ class TurnLoopTests {
 
         assertThat(roster.living()).allMatch(each -> each.turns() >= 3);
         assertThat(lateness.getMin()).isNotNegative();
-        assertThat(lateness.getMax()).isLessThanOrEqualTo(Pace.MAX_SPACING_MILLIS);
+        assertThat(lateness.getMax()).isLessThanOrEqualTo(ExchangeRounds.MAX_SPACING_MILLIS);
         verify(client.rosters(), atMost(100)).exchange(eq(7), any(), any());
     }
 
@@ -306,7 +309,9 @@ class TurnLoopTests {
         AtomicInteger active = new AtomicInteger(4);
         gates = List.of(new PoolGate(
                 new ApplicationPool("dataSource", List.of("key"), () -> 4, active::get, () -> 0), () -> now));
-        assertThat(gates.get(0).tryEnter(new PoolGate.Lane())).isTrue(); // another kind has what is guaranteed
+        // A turn of another kind takes the guaranteed place, and never ends
+        var unused = new PoolLimit(gates, 1, () -> now).openTicket();
+        TransactionSynchronizationManager.getResource("key");
         Set<Thread> begun = ConcurrentHashMap.newKeySet();
         worker = (state, turn) -> {
             begun.add(Thread.currentThread());
@@ -372,7 +377,7 @@ class TurnLoopTests {
     }
 
     @Test
-    void suspendedCenterTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
+    void suspendedInstanceTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
         isSuspended = true;
         assertThat(requestAfter(LOADED)).isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false));
     }
@@ -436,6 +441,33 @@ class TurnLoopTests {
         assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
         assertThat(takeOver(roster, next, Set.of(next), 2)).hasSize(1);
         assertThat(entries(roster)).singleElement().returns(0, WorkerEntry::losses);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void instanceThatStopsWithoutAPermitDeliversItsResultsAndTakesNoTurns(boolean hasRosterMoved) {
+        WorkerRoster roster = rosterOf(1);
+        worker = (state, turn) -> {
+            permit = Permit.PENDING;
+            turn.next(Duration.ZERO);
+            return state;
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        run(loop, 500);
+        permit = Permit.denied("The database is away");
+        when(client.rosters().own()).thenReturn(hasRosterMoved ? Set.of() : Set.of(7));
+        loop.noticeChange();
+        run(loop, 500);
+        assertThat(roster.living()).singleElement().returns(0, WorkerSnapshot::turns);
+
+        loop.endTurns();
+        loop.step();
+        assertThat(loop.haveTurnsEnded()).as("before the answer of the roster").isFalse();
+        run(loop, 500);
+
+        assertThat(loop.haveTurnsEnded()).isTrue();
+        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+        assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
     }
 
     private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {

@@ -7,16 +7,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PaceTests {
+class ExchangeRoundsTests {
     private static final long NOW = VirtualTime.START;
 
-    private final Pace pace = new Pace();
+    private final ExchangeRounds rounds = new ExchangeRounds();
 
     private void roundAfter(int turns, long pause) {
         for (int turn = 0; turn < turns; turn++) {
-            pace.ended(NOW + pause, NOW);
+            rounds.recordTurn(NOW + pause, NOW);
         }
-        assertThat(pace.serve(NOW, NOW)).isEqualTo(NOW);
+        assertThat(rounds.advance(NOW, NOW)).isEqualTo(NOW);
     }
 
     @ParameterizedTest
@@ -24,38 +24,38 @@ class PaceTests {
     void spacingGrowsWithLoadAndPause(int turns, long pause, long spacing) {
         roundAfter(turns, pause);
 
-        assertThat(pace.nextRoundAt()).isEqualTo(NOW + spacing);
+        assertThat(rounds.nextRoundAt()).isEqualTo(NOW + spacing);
     }
 
     @Test
     void deadlineAfterARoundWaitsForTheNextOne() {
         roundAfter(5_000, 60_000);
 
-        assertThat(pace.serve(NOW + 1, NOW + 124)).isEqualTo(NOW);
-        assertThat(pace.serve(NOW + 1, NOW + 125)).isEqualTo(NOW + 125);
+        assertThat(rounds.advance(NOW + 1, NOW + 124)).isEqualTo(NOW);
+        assertThat(rounds.advance(NOW + 1, NOW + 125)).isEqualTo(NOW + 125);
     }
 
     @Test
     void noRoundBeginsWithoutAReason() {
         roundAfter(5_000, 60_000);
 
-        assertThat(pace.serve(Roster.NEVER, NOW + 490)).isEqualTo(NOW);
-        assertThat(pace.serve(NOW + 500, NOW + 500)).isEqualTo(NOW + 500);
+        assertThat(rounds.advance(Roster.NEVER, NOW + 490)).isEqualTo(NOW);
+        assertThat(rounds.advance(NOW + 500, NOW + 500)).isEqualTo(NOW + 500);
     }
 
     @Test
     void nothingIsServedEarlyAfterTheClockSteppedBack() {
         roundAfter(5_000, 60_000);
 
-        assertThat(pace.serve(Roster.NEVER, NOW - 300)).isEqualTo(NOW - 300);
+        assertThat(rounds.advance(Roster.NEVER, NOW - 300)).isEqualTo(NOW - 300);
     }
 
     @Test
     void kindThatBecomesQuietNoLongerWaits() {
         roundAfter(5_000, 60_000);
 
-        pace.serve(NOW + 2_000, NOW + 2_000);
+        rounds.advance(NOW + 2_000, NOW + 2_000);
 
-        assertThat(pace.nextRoundAt()).isEqualTo(NOW + 2_000);
+        assertThat(rounds.nextRoundAt()).isEqualTo(NOW + 2_000);
     }
 }

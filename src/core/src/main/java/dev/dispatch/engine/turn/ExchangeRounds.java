@@ -1,18 +1,19 @@
 package dev.dispatch.engine.turn;
 
 /**
- * Groups the exchanges of a busy kind into rounds, since an exchange costs the same whatever it carries. A turn or result that becomes due
- * after a round waits for the next one. A quiet kind does not wait, and neither do a backlog and deadlines that are far enough apart.
+ * Batches the exchanges of a busy kind into rounds, because an exchange costs about the same whatever it carries. A turn or result
+ * that becomes due after a round waits for the next round. The busier the kind, the further apart are its rounds, so a quiet kind
+ * does not wait. A backlog does not wait either, because its turns were already due in the last round.
  *
  * <p>Times are in epoch milliseconds. Not thread-safe.
  */
-final class Pace {
+final class ExchangeRounds {
     static final long MAX_SPACING_MILLIS = 125;
 
     /** At least this many rounds fit into the shortest recent pause of a worker. */
     private static final int ROUNDS_PER_PAUSE = 16;
 
-    private static final long MAX_RIDE_MILLIS = 200;
+    private static final long MAX_PIGGYBACK_MILLIS = 200;
 
     private static final long WINDOW_MILLIS = 1_000;
 
@@ -27,7 +28,7 @@ final class Pace {
     private long roundAt;
 
     /** Notes a turn that has ended, and when the next one of its worker is due. */
-    void ended(long nextTurnAt, long now) {
+    void recordTurn(long nextTurnAt, long now) {
         slide(now);
         present.turns++;
         present.shortestPause = Math.min(present.shortestPause, Math.max(now, nextTurnAt) - now);
@@ -43,7 +44,7 @@ final class Pace {
     }
 
     /** Begins a round if something is due and the last round is long enough ago. Returns the time up to which deadlines are served. */
-    long serve(long dueAt, long now) {
+    long advance(long dueAt, long now) {
         slide(now);
         if (roundAt > now || (dueAt <= now && nextRoundAt() <= now)) { // the clock may have stepped back
             roundAt = now;
@@ -51,24 +52,23 @@ final class Pace {
         return roundAt;
     }
 
-    /** The deadline for what is due at once: the next round serves it, not the last one. */
-    long soonest(long now) {
+    /** The deadline to give to work that is due at once. It lies after the last round, so that the work waits for the next round. */
+    long earliestDeadline(long now) {
         return now == roundAt && nextRoundAt() > now ? now + 1 : now;
     }
 
-    /** The time of the last round. */
-    long served() {
+    long lastRoundAt() {
         return roundAt;
     }
 
-    /** No round begins earlier. */
+    /** The earliest time of the next round. */
     long nextRoundAt() {
         return roundAt + spacing();
     }
 
     /** How long a result may wait for an exchange that a later turn needs anyway. */
-    long rideMillis() {
-        return Math.min(MAX_RIDE_MILLIS, 3 * spacing());
+    long piggybackMillis() {
+        return Math.min(MAX_PIGGYBACK_MILLIS, 3 * spacing());
     }
 
     private long spacing() {

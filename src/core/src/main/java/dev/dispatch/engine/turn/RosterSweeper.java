@@ -10,14 +10,18 @@ import java.util.function.Consumer;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Finds the rosters of this instance that have no watcher, as after a load, move or merge. Sweeps back off while they find
- * none. Only the {@link TurnLoop} calls it.
+ * Polls the rosters of this instance for their next deadlines. A roster normally announces a deadline to its watcher, but it has no
+ * watcher after a load, move or merge. The sweeps back off while they find no such roster. Only the thread of the {@link TurnLoop}
+ * calls it.
  */
-final class Sweeps {
+final class RosterSweeper {
     private static final long MIN_PAUSE_MILLIS = 100;
     private static final long MAX_PAUSE_MILLIS = 10_000;
 
-    /** Sweeps of many kinds can overload the partition threads. Each waits for a multiple of the time of the last one, up to a limit. */
+    /**
+     * The sweeps of many kinds can overload the partition threads. So the pause after a sweep is a multiple of its duration, up to a
+     * limit.
+     */
     private static final int PAUSE_PER_DURATION = 10;
 
     private static final long MAX_OVERLOAD_MILLIS = 2_000;
@@ -33,26 +37,24 @@ final class Sweeps {
     private long overloadPause;
 
     /** {@code loop} runs a task in the thread of the loop. */
-    Sweeps(Rosters rosters, InstantSource clock, Executor loop, ErrorHandler failures) {
+    RosterSweeper(Rosters rosters, InstantSource clock, Executor loop, ErrorHandler failures) {
         this.rosters = rosters;
         this.clock = clock;
         this.loop = loop;
         this.failures = failures;
     }
 
-    /** Ends the backoff. */
-    void hurry() {
+    void resetBackoff() {
         pause = MIN_PAUSE_MILLIS;
     }
 
-    /** The milliseconds until the next sweep. */
-    long untilNext(long now) {
+    long millisUntilNext(long now) {
         return Math.max(pause, overloadPause) - Math.abs(now - sweptAt);
     }
 
-    /** Sweeps if it is time, or if these are other rosters than before. Those that do not exist have no report. */
+    /** Begins a sweep if one is due, or if the set of own rosters has changed. A roster that is not loaded has no report. */
     void sweep(Set<Integer> own, long now, Consumer<Map<Integer, SweepReport>> reported) {
-        if (own.equals(swept) && untilNext(now) > 0) {
+        if (own.equals(swept) && millisUntilNext(now) > 0) {
             return;
         }
         swept = own;
@@ -65,14 +67,14 @@ final class Sweeps {
                             long took = clock.millis() - now;
                             loop.execute(() -> {
                                 if (failure != null) {
-                                    hurry();
+                                    resetBackoff();
                                     failures.handleError(failure);
                                     return;
                                 }
                                 overloadPause = Math.min(MAX_OVERLOAD_MILLIS, PAUSE_PER_DURATION * took);
                                 if (reports.size() < own.size()
                                         || !reports.values().stream().allMatch(SweepReport::atHome)) {
-                                    hurry();
+                                    resetBackoff();
                                 }
                                 reported.accept(reports);
                             });

@@ -8,12 +8,12 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Clears what a turn may have left in its thread: the MDC, the locale, the user of Spring Security, and the class loader. */
-final class ThreadContext {
+final class ThreadCleaner {
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 
     private final @Nullable ClassLoader classLoader = ClassUtils.getDefaultClassLoader();
 
-    /** By reflection, as the application may not have that library. */
+    /** Called by reflection, because the application may not have Spring Security. */
     private final @Nullable Method clearUser = clearUser(classLoader);
 
     private static @Nullable Method clearUser(@Nullable ClassLoader classLoader) {

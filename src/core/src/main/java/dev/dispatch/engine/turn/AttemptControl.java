@@ -1,0 +1,93 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.worker.Workers;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets other threads cancel or interrupt an attempt, as a {@code Future} does. An interrupt never reaches a later attempt in the same thread. Thread-safe. */
+final class AttemptControl {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    /** Null unless the attempt runs. */
+    private @Nullable Thread thread;
+
+    private @Nullable String interruption;
+    private boolean isCancelled;
+    private boolean isStuck;
+    private volatile long beganAt;
+    private volatile boolean isAbandoned;
+
+    /** Begins the attempt in the calling thread. Returns false if the attempt was cancelled, or if its token is withdrawn. */
+    synchronized boolean begin(long token, Set<Long> withdrawn, long now) {
+        if (isCancelled || (!withdrawn.isEmpty() && withdrawn.contains(token))) {
+            return false;
+        }
+        thread = Thread.currentThread();
+        beganAt = now;
+        if (interruption != null) {
+            thread.interrupt();
+        }
+        return true;
+    }
+
+    /** Ends the attempt, and clears the interrupt of the calling thread. Returns why the attempt was interrupted; null if it was not. */
+    synchronized @Nullable String end() {
+        thread = null;
+        var unused = Thread.interrupted();
+        return interruption;
+    }
+
+    /** When the attempt began, in epoch milliseconds; 0 before. */
+    long beganAt() {
+        return beganAt;
+    }
+
+    boolean hasBegun() {
+        return beganAt != 0;
+    }
+
+    /** Keeps the attempt from beginning. Returns false if that is too late. */
+    synchronized boolean cancel() {
+        isCancelled = !hasBegun();
+        return isCancelled;
+    }
+
+    /** Interrupts the attempt once, now or when it begins. */
+    synchronized void interrupt(String reason) {
+        if (interruption == null) {
+            interruption = reason;
+            if (thread != null) {
+                thread.interrupt();
+            }
+        }
+    }
+
+    /** Interrupts an attempt that has run for longer than its timeout. If the attempt still runs at the next call, logs once that it is stuck. */
+    synchronized void enforceTimeout(WorkerKind<?> kind, String worker, long now) {
+        if (thread == null || now - beganAt <= kind.settings().timeout().toMillis() || isStuck) {
+            return;
+        }
+        if (interruption == null) {
+            interrupt("Interrupted after %d s, the limit of dispatch.workers.%s.timeout"
+                    .formatted((now - beganAt) / 1_000, kind.name()));
+        } else {
+            isStuck = true;
+            log.warn(
+                    "A turn of {} ({}) is stuck: the thread {} ignores its interrupt. The worker waits until that thread or this instance ends",
+                    worker,
+                    kind.name(),
+                    thread.getName());
+        }
+    }
+
+    /** Notes that no result will come, because of an error. Allocates nothing, since that error may be an {@link OutOfMemoryError}. */
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
+    }
+}

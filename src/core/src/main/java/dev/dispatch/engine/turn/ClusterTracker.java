@@ -1,0 +1,80 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.registry.RosterClient;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/**
+ * Compares the gate and the members of the cluster with what the {@link TurnLoop} saw in its last step. After a change, it interrupts the turns
+ * that another instance will repeat, and has the rosters told. Only the thread of the loop calls it.
+ */
+final class ClusterTracker {
+    private final RosterClient client;
+    private final RosterLinks links;
+    private final Consumer<String> interruptTurns;
+    private Permit permit = Permit.PENDING;
+    private boolean isSuspended;
+    private Set<UUID> processes = Set.of();
+    private boolean isOutnumbered;
+
+    /** {@code interruptTurns} takes the reason. */
+    ClusterTracker(RosterClient client, RosterLinks links, Consumer<String> interruptTurns) {
+        this.client = client;
+        this.links = links;
+        this.interruptTurns = interruptTurns;
+    }
+
+    /** Reads the gate, and returns whether it is open. */
+    boolean checkGate() {
+        boolean suspends = client.gate().isSuspended();
+        if (suspends && !isSuspended) {
+            interruptTurns.accept("Interrupted, as its instance was frozen");
+        }
+        Permit current = client.gate().permit();
+        if (current.isDenied() && !permit.isDenied()) {
+            interruptTurns.accept("Interrupted, as its instance was cut off from the others");
+        }
+        if (suspends != isSuspended || current.since() != permit.since()) {
+            links.forEach(RosterLink::resync);
+        }
+        isSuspended = suspends;
+        permit = current;
+        return permit.isGranted() && client.gate().isOpen();
+    }
+
+    /**
+     * Has each roster told if processes have come or gone, because a roster may wait for the result of a lost process. That also replaces the
+     * exchanges in flight, which would wait some seconds for a lost backup.
+     */
+    void checkMembers() {
+        Set<UUID> current = client.instances().processes();
+        if (!current.equals(processes)) {
+            processes = current;
+            isOutnumbered = client.instances().isOutnumbered();
+            links.forEach(RosterLink::resync);
+            links.invalidate();
+        }
+    }
+
+    Permit permit() {
+        return permit;
+    }
+
+    boolean isSuspended() {
+        return isSuspended;
+    }
+
+    Set<UUID> processes() {
+        return processes;
+    }
+
+    /**
+     * Whether this instance may be on the smaller side of a split. It must assume so after a freeze. Otherwise a caller's change here would win the
+     * merge against all that the other instances did meanwhile.
+     */
+    boolean mayBeOutnumbered() {
+        return isOutnumbered || isSuspended;
+    }
+}
