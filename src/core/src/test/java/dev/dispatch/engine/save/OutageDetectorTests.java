@@ -2,6 +2,7 @@ package dev.dispatch.engine.save;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.testing.LoggedWarnings;
 import java.util.List;
@@ -18,12 +19,16 @@ class OutageDetectorTests {
     @RegisterExtension
     final LoggedWarnings warnings = new LoggedWarnings(OutageDetector.class);
 
+    @RegisterExtension
+    final LoggedWarnings statusWarnings = new LoggedWarnings(StoreStatus.class);
+
     private long seconds;
     private final OutageDetector outages =
             new OutageDetector(DispatchProperties.Acknowledge.PREFER_STORED, () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
     void storeIsAwayFromItsSecondFailureUntilItsNextSuccess() {
+        outages.succeeded();
         outages.failed("refused");
         assertThat(outages.outage()).isNull();
 
@@ -35,6 +40,43 @@ class OutageDetectorTests {
     }
 
     @Test
+    void failureAtTheStartIsAnOutageAtOnce(CapturedOutput output) {
+        outages.failed("refused");
+
+        assertThat(outages.outage()).contains("refused").isSubstringOf(output);
+    }
+
+    @Test
+    void freezeOfThisProcessIsNoOutage(CapturedOutput output) {
+        outages.succeeded();
+        outages.beginWait();
+        seconds += 30;
+
+        assertThat(outages.outage()).isNull();
+        outages.failed("The server has ended the idle session");
+
+        assertThat(outages.outage()).isNull();
+        assertThat(output).doesNotContain("not durable");
+    }
+
+    @Test
+    void eachOutageHasOneWarning(CapturedOutput output) {
+        StoreStatus status = new StoreStatus(Meters.NONE);
+        status.setOutageDetector(outages);
+        for (int outage = 0; outage < 2; outage++) {
+            status.succeeded();
+            List.of("Connection lost.", "Connection refused.", "Starting up.").forEach(status::failed);
+            assertThat(status.outage()).endsWith("Starting up");
+        }
+
+        assertThat(output.getAll().lines())
+                .filteredOn(line -> line.contains("; retrying"))
+                .hasSize(2)
+                .allMatch(
+                        line -> line.contains("not durable, because the store is away: Connection refused; retrying"));
+    }
+
+    @Test
     void shortSilencesAreLoggedOnceAndEachLongOneAgain(CapturedOutput output) {
         for (int length : List.of(3, 3, 20, 3, 20)) {
             outages.beginWait();
@@ -42,6 +84,7 @@ class OutageDetectorTests {
                 seconds++;
                 assertThat(outages.outage() != null).isEqualTo(second > 2);
             }
+            outages.succeeded();
             outages.endWait();
         }
 

@@ -1,0 +1,145 @@
+package dev.dispatch.engine.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.roster.Checkpoint;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.Rejection;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.testing.TestSettings;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** When a call returns or fails, and what it says then. The tests play the part of the commit loop. */
+class StoredCallsTests {
+
+    private final FakeCluster cluster = new FakeCluster();
+    private @Nullable String outage;
+
+    StoredCallsTests() {
+        Committer committer = mock();
+        when(committer.instances()).thenReturn(cluster.instances);
+        when(committer.outage()).then(call -> outage);
+        cluster.setCommitter(committer);
+        load(1);
+    }
+
+    @Test
+    void callReturnsOnlyAfterItsSaveAndRunsOnceAlthoughItIsRepeated() {
+        at(3_000, this::save);
+
+        assertThat(enlist("stored")).isOne();
+
+        assertThat(cluster.millis).isEqualTo(3_000);
+        assertThat(cluster.received).hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void callWithMemoryWaitsForNoSave() {
+        assertThat(enlist("memory")).isOne();
+        assertThat(cluster.millis).isZero();
+    }
+
+    @Test
+    void storedRefusesACallInAKnownOutage() {
+        outage = "The store is away";
+
+        assertFails("stored", "The store is away; the call is refused");
+        assertThat(cluster.roster().size()).isZero();
+    }
+
+    @Test
+    void callThatDiscoversAnOutageSaysThatItHasRun() {
+        at(100, () -> outage = "The store is away");
+
+        assertFails(
+                "stored",
+                "The store is away; this call has already run in memory and may still be saved, so the change may or may not have been made");
+        assertThat(cluster.roster().size()).isOne();
+    }
+
+    @Test
+    void preferStoredReturnsInAnOutageOnlyOnceAllInstancesAnswer() {
+        outage = "The store is away";
+        cluster.othersAnswerPings = false;
+        at(1_000, () -> cluster.othersAnswerPings = true);
+
+        assertThat(enlist("prefer-stored")).isOne();
+        assertThat(cluster.millis).isGreaterThanOrEqualTo(1_000);
+    }
+
+    @Test
+    void callDoesNotRunAgainOnAReloadedRoster() {
+        at(100, () -> load(2));
+
+        assertFails("stored", "The workers were loaded again from the store; the change may or may not have been made");
+        assertThat(cluster.roster().size()).isZero();
+    }
+
+    @Test
+    void callGivesUpIfNoSaveFollows() {
+        assertFails("stored", "The store has not confirmed the change in time; this call has already run");
+    }
+
+    @Test
+    void waitingCallFailsWhenThePermitIsDenied() {
+        at(100, () -> cluster.permit = Permit.denied("Evicted"));
+
+        assertFails("stored", "Evicted; ");
+        assertThat(cluster.millis).isEqualTo(100);
+    }
+
+    @Test
+    void callFailsIfTheStoreRejectsItsWorker() {
+        at(100, () -> save(new Rejection("Ada", "too long")));
+
+        assertFails("prefer-stored", "The store rejects Ada (too long); the change is made, but only in memory");
+    }
+
+    private int enlist(String acknowledge) {
+        DispatchProperties properties =
+                TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
+        RosterClient client =
+                new RosterClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
+        return new StoredCalls(FakeCluster.ROSTER.kind(), client, cluster.acknowledgments)
+                .sum(Map.of(FakeCluster.ROSTER.key(), FakeCluster.enlistCommand("Ada")));
+    }
+
+    private void assertFails(String acknowledge, String message) {
+        assertThatThrownBy(() -> enlist(acknowledge))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageStartingWith(message);
+    }
+
+    private void at(long millis, Runnable event) {
+        cluster.duringWait = () -> {
+            if (cluster.millis >= millis) {
+                cluster.duringWait = () -> {};
+                event.run();
+            }
+        };
+    }
+
+    private void load(long id) {
+        cluster.entry.setValue(WorkerRoster.stored(Mark.NONE, id));
+        save();
+    }
+
+    private void save(Rejection... rejections) {
+        Checkpoint saved =
+                Objects.requireNonNull(new SaveCommand.TakeCheckpoint(List.of(rejections)).run(cluster.roster()));
+        cluster.roster().compare(saved.from(), saved.to(), 0);
+        cluster.acknowledgments.receive(saved.acknowledgments());
+    }
+}

@@ -1,0 +1,110 @@
+package dev.dispatch.engine.save;
+
+import static dev.dispatch.engine.registry.FakeCluster.ROSTER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.registry.FakeCluster;
+import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.settings.DispatchProperties;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.springframework.util.ReflectionUtils;
+
+/** What becomes of a request that its roster has not answered in time. */
+class RosterRequestsTests {
+
+    private final FakeCluster cluster = new FakeCluster();
+    private final OutageDetector outages =
+            new OutageDetector(DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
+    private final RosterRequests requests;
+
+    RosterRequestsTests() {
+        ServedRosters rosters = new ServedRosters();
+        rosters.serve(Map.of(ROSTER.kind(), cluster.rosters));
+        requests = new RosterRequests(
+                rosters, () -> cluster.permit, outages, ReflectionUtils::rethrowRuntimeException, cluster::nanos);
+        cluster.entry.setValue(WorkerRoster.stored(Mark.NONE, 1));
+        cluster.delayAnswersTo(SaveCommand.Summarize.class);
+    }
+
+    @Test
+    void lateRosterIsWaitedForOnlyOnce() {
+        assertThat(askAt(0)).isFalse();
+        assertThat(cluster.millis).isEqualTo(100);
+
+        assertThat(askAt(200)).isFalse();
+        assertThat(cluster.millis).isEqualTo(200);
+        assertThat(requests.isIncomplete()).isTrue();
+    }
+
+    @Test
+    void nextStepGetsTheLateAnswerEvenAfterALongStep() {
+        askAt(0);
+        cluster.deliverAnswers();
+
+        assertThat(askAt(60_000)).isTrue();
+        assertThat(cluster.received).hasSize(1);
+        assertThat(requests.isIncomplete()).as("the answer may be outdated").isTrue();
+    }
+
+    @Test
+    void lateAnswerIsDroppedIfNoStepAsksForIt() {
+        askAt(0);
+        cluster.deliverAnswers();
+        cluster.millis = 4_000;
+        requests.beginStep();
+
+        assertThat(askAt(4_100)).isTrue();
+        assertThat(cluster.received).hasSize(2);
+        assertThat(requests.isIncomplete()).isFalse();
+    }
+
+    @Test
+    void lateAnswerIsDroppedAfterTheLossOfAnInstance() {
+        askAt(0);
+        cluster.deliverAnswers();
+        cluster.permit = Permit.granted(2, 2);
+
+        assertThat(askAt(200)).isTrue();
+        assertThat(cluster.received).hasSize(2);
+    }
+
+    @Test
+    void unansweredRequestIsRepeatedWithBackoff() {
+        List<Long> sentAt = new ArrayList<>();
+        for (long millis = 0; millis <= 10_000; millis += 500) {
+            askAt(millis);
+            if (cluster.received.size() > sentAt.size()) {
+                sentAt.add(millis);
+            }
+        }
+
+        assertThat(sentAt).containsExactly(0L, 1_000L, 3_000L, 9_000L);
+    }
+
+    @Test
+    void waitForARosterIsNoOutage() {
+        outages.beginWait();
+        cluster.duringWait = () -> {
+            for (int second = 0; second < 5; second++) {
+                cluster.millis += 1_000;
+                assertThat(outages.outage()).isNull();
+            }
+        };
+
+        assertThat(askAt(0)).isFalse();
+    }
+
+    /** Begins a step, and returns whether the roster's answer is there. */
+    private boolean askAt(long millis) {
+        cluster.millis = millis;
+        requests.beginStep();
+        return requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize())
+                .containsKey(ROSTER);
+    }
+}
