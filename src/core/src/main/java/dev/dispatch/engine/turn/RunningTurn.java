@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}.
  */
-public final class RunningTurn<S> implements Turn {
+final class RunningTurn<S> implements Turn {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     final AttemptControl control = new AttemptControl();
@@ -74,10 +74,6 @@ public final class RunningTurn<S> implements Turn {
         this.withdrawn = withdrawn;
         this.clock = clock;
         this.deadline = entry.deadline(attempt.dueAt());
-    }
-
-    public static boolean isInTurn() {
-        return CurrentTurn.isPresent();
     }
 
     /**

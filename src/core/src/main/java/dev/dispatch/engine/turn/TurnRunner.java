@@ -54,6 +54,7 @@ public final class TurnRunner<S> {
     private final RosterClient client;
     private final Context context;
     private final KindMetrics metrics;
+    private final Executor executor;
     private final TurnLoop<S> loop;
 
     /**
@@ -72,7 +73,7 @@ public final class TurnRunner<S> {
         this.context = context;
         this.metrics = new KindMetrics(context.failures().meters(), kind, () -> countOwnWorkers(client));
 
-        Executor executor = newExecutor(kind);
+        this.executor = newExecutor(kind);
         ErrorHandler errors = context.failures().of("workers-" + kind.name());
         double perSecond = kind.settings().rate();
         RateLimit<RunningTurn<?>> rate = Double.isInfinite(perSecond)
@@ -137,9 +138,13 @@ public final class TurnRunner<S> {
         return loop.isIdle();
     }
 
-    /** Ends the thread of the loop. */
+    /** Ends the thread of the loop, and each thread of turns as soon as it is idle. */
     public void stop() {
         loop.stop();
+        if (executor instanceof ThreadPoolExecutor pool) {
+            // A shutdown would reject a task from the last step of the loop
+            pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+        }
     }
 
     private static WorkerRoster.Count countOwnWorkers(RosterClient client) {
