@@ -45,7 +45,7 @@ public record Causes(List<Throwable> chain) {
         return chain.size() < MAX_DEPTH;
     }
 
-    /** One line of some 1,000 characters at most. Neither a long message nor a long chain hides the root cause. */
+    /** Returns one line of about 1,000 characters at most. Neither a long message nor a long chain hides the root cause. */
     public String message() {
         List<String> causes = new ArrayList<>();
         String wrapper = text(failure());
@@ -80,7 +80,7 @@ public record Causes(List<Throwable> chain) {
     }
 
     /**
-     * The types and frames, without the messages, which differ between workers. Leaves out the frames that call a turn, and the middle of a
+     * Returns the types and frames, without the messages, which differ between workers. Leaves out the frames that call a turn, and the middle of a
      * long chain.
      */
     String stackTrace() {
@@ -95,7 +95,7 @@ public record Causes(List<Throwable> chain) {
                     .append('\n');
             List<StackTraceElement> frames = List.of(chain.get(depth).getStackTrace());
             int end = frames.size();
-            while (end > 1 && (depth == 0 ? isBelowTurn(frames, end - 1) : shown.contains(frames.get(end - 1)))) {
+            while (end > 1 && (depth == 0 ? isEngineFrame(frames, end - 1) : shown.contains(frames.get(end - 1)))) {
                 end--;
             }
             frames.stream()
@@ -107,12 +107,12 @@ public record Causes(List<Throwable> chain) {
         return text.toString();
     }
 
-    private static boolean isBelowTurn(List<StackTraceElement> frames, int index) {
+    private static boolean isEngineFrame(List<StackTraceElement> frames, int index) {
         return frames.subList(0, index + 1).stream()
                 .anyMatch(frame -> frame.getClassName().endsWith(".engine.turn.RunningTurn"));
     }
 
-    /** Equal for failures of the same types from the same places, whatever their messages. */
+    /** Returns a hash that is equal for failures of the same types from the same places, whatever their messages. */
     public int fingerprint() {
         int hash = 0;
         for (Throwable each : chain) {

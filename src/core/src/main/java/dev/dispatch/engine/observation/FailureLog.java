@@ -8,10 +8,13 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the troubles of a kind's turns at a limited rate: if a service is down, thousands may fail. Thread-safe. */
+/**
+ * Logs the failed and slow turns of a kind. It has a rate limit, because thousands of turns may fail while a service is down.
+ * Thread-safe.
+ */
 public final class FailureLog {
-    /** In a minute. Lines with a stack trace count separately, so that a flood of known failures does not hide a new one. */
-    private static final int LINES = 10;
+    /** Lines with a stack trace count separately, so that a flood of known failures does not hide a new one. */
+    private static final int LINES_PER_MINUTE = 10;
 
     private static final int REMEMBERED_CAUSES = 1_000;
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -35,22 +38,22 @@ public final class FailureLog {
     }
 
     /** Adds the stack trace the first time that these causes occur. */
-    public void log(String worker, String trouble, Causes causes) {
+    public void log(String worker, String problem, Causes causes) {
         if (causes.isPrintable() && admitsStackTrace(causes.fingerprint())) {
-            log.warn(LINE, worker, kind, trouble, causes.failure());
+            log.warn(LINE, worker, kind, problem, causes.failure());
             return;
         }
-        log(worker, trouble);
+        log(worker, problem);
         if (causes.isPrintable()) {
             log.debug("A turn of {} ({}) failed", worker, kind, causes.failure());
         }
     }
 
-    public void log(String worker, String trouble) {
+    public void log(String worker, String problem) {
         long line = countLine();
-        if (line <= LINES) {
-            log.warn(LINE, worker, kind, trouble);
-        } else if (line == LINES + 1) {
+        if (line <= LINES_PER_MINUTE) {
+            log.warn(LINE, worker, kind, problem);
+        } else if (line == LINES_PER_MINUTE + 1) {
             log.warn("More turns of {} fail or time out; the next ones are logged in a minute", kind);
         }
     }
@@ -62,7 +65,7 @@ public final class FailureLog {
 
     private synchronized boolean admitsStackTrace(int fingerprint) {
         renewLimits();
-        if (stackTraces == LINES || !known.add(fingerprint)) {
+        if (stackTraces == LINES_PER_MINUTE || !known.add(fingerprint)) {
             return false;
         }
         if (known.size() > REMEMBERED_CAUSES) {

@@ -1,4 +1,4 @@
-/** What the health, logs and traces of a process show of the engine. */
+/** Reports failed turns to the log and the console, carries traces from callers to turns, and describes the health of the store. */
 @NullMarked
 package dev.dispatch.engine.observation;
 

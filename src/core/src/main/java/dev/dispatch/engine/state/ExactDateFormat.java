@@ -12,14 +12,14 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The application's date format for the dates that it keeps exactly, and ISO 8601 for the others. Reads both. */
+/** Writes a date in the application's format if that format loses nothing, and otherwise in ISO 8601. Reads both. */
 @SuppressWarnings("JavaUtilDate") // states may have them
 final class ExactDateFormat extends SimpleDateFormat {
     private static final DateTimeFormatter ISO = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    /** Not with Z, which formats also have as a literal after a local time. */
+    /** Ends with +00:00 instead of Z, because an application's format may have a literal Z after a local time. */
     private static final Pattern WRITTEN_AS_ISO = Pattern.compile("[-+\\d]+T[:\\d]{8}\\.\\d{3}\\+00:00");
 
     ExactDateFormat(SimpleDateFormat application) {

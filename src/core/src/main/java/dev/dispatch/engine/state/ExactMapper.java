@@ -32,7 +32,8 @@ final class ExactMapper {
 
     private ExactMapper() {}
 
-    static ObjectMapper from(ObjectMapper application, JavaType state, KeptFields fields, FieldNames names) {
+    static ObjectMapper from(
+            ObjectMapper application, JavaType state, ComparedFields fields, FieldNameInspector names) {
         MapperBuilder<?, ?> mapper = application.rebuild();
         // As the last module, because other modules may change settings, too
         mapper.addModule(new SimpleModule(ExactMapper.class.getName()) {
@@ -40,7 +41,7 @@ final class ExactMapper {
             public void setupModule(SetupContext context) {
                 context.addSerializerModifier(fields)
                         .addSerializerModifier(new ExactDecimals(state))
-                        .addSerializerModifier(new Aliases())
+                        .addSerializerModifier(new AliasWriter())
                         .addSerializerModifier(new ExactZones.Writing())
                         .addDeserializerModifier(new ExactZones.Reading())
                         .addDeserializerModifier(names);
@@ -105,7 +106,7 @@ final class ExactMapper {
         for (var each = mapper.deserializationProblemHandlers(); each != null; each = each.next()) {
             handlers.push(each.value());
         }
-        handlers.push(new Findings.Handler());
+        handlers.push(new ReadReport.Handler());
         mapper.clearProblemHandlers();
         handlers.forEach(mapper::addHandler);
     }

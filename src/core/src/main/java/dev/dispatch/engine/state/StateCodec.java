@@ -22,12 +22,12 @@ public final class StateCodec<S> {
     public static final class Decoded<S> {
         private final S state;
         private final byte[] json;
-        private final Findings findings;
+        private final ReadReport report;
 
-        private Decoded(S state, byte[] json, Findings findings) {
+        private Decoded(S state, byte[] json, ReadReport report) {
             this.state = state;
             this.json = json;
-            this.findings = findings;
+            this.report = report;
         }
 
         public S state() {
@@ -36,57 +36,57 @@ public final class StateCodec<S> {
     }
 
     private final Class<?> type;
-    private final Comparison comparison;
+    private final RoundTripCheck comparison;
     private final ObjectWriter exactWriter;
     private final ObjectWriter applicationWriter;
     private final ObjectReader reader;
 
     /** Checks the names of every object, which is too slow for every read. */
-    private final ObjectReader proofreader;
+    private final ObjectReader nameCheckingReader;
 
     /** Takes the names of fields, the serializers and the modules from the application's mapper. */
     public StateCodec(ObjectMapper mapper, JavaType type) {
-        KeptFields fields = new KeptFields();
-        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNames(false));
+        ComparedFields fields = new ComparedFields();
+        ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false));
         this.type = type.getRawClass();
-        this.comparison = new Comparison(fields, exact);
+        this.comparison = new RoundTripCheck(fields, exact);
         this.exactWriter = exact.writerFor(type);
         this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
         this.reader = exact.readerFor(type);
-        this.proofreader =
-                ExactMapper.from(mapper, type, fields, new FieldNames(true)).readerFor(type);
+        this.nameCheckingReader = ExactMapper.from(mapper, type, fields, new FieldNameInspector(true))
+                .readerFor(type);
     }
 
     /** Throws an {@link IllegalStateException} if the JSON does not fit the type, or spells its fields in another way. */
     public Decoded<S> read(byte[] json) {
-        Findings findings = new Findings();
+        ReadReport report = new ReadReport();
         S state;
         try {
-            state = parse(reader, json, findings);
+            state = parse(reader, json, report);
         } catch (RuntimeException e) {
-            String misspelling = misspelling(json);
-            throw new IllegalStateException(misspelling != null ? misspelling : cannotRead(reason(e)), e);
+            String namingMismatch = namingMismatch(json);
+            throw new IllegalStateException(namingMismatch != null ? namingMismatch : cannotRead(reason(e)), e);
         }
-        String misspelling = findings.needProofreading() ? misspelling(json) : null;
-        if (misspelling != null) {
-            throw new IllegalStateException(misspelling);
+        String namingMismatch = report.needsNameCheck() ? namingMismatch(json) : null;
+        if (namingMismatch != null) {
+            throw new IllegalStateException(namingMismatch);
         }
-        return new Decoded<>(state, json, findings);
+        return new Decoded<>(state, json, report);
     }
 
     /**
-     * Reads JSON that a person has written in place of another. Throws an {@link IllegalArgumentException} if it does not fit the type, or if
+     * Reads JSON that a person has edited. Throws an {@link IllegalArgumentException} if it does not fit the type, or if
      * a part of it would be lost.
      */
     public Decoded<S> readEdited(byte[] json, byte[] before) {
-        Edit edit = new Edit(json);
+        EditedJson edit = new EditedJson(json);
         Decoded<S> edited;
         try {
             edited = read(json);
         } catch (IllegalStateException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
-        String loss = edit.loss(edited.findings, before, write(edited.state));
+        String loss = edit.findLoss(edited.report, before, write(edited.state));
         if (loss != null) {
             throw new IllegalArgumentException(cannotKeep(loss));
         }
@@ -94,15 +94,15 @@ public final class StateCodec<S> {
     }
 
     /** Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON. */
-    public @Nullable String misspelling(byte[] json) {
-        Findings findings = new Findings();
+    public @Nullable String namingMismatch(byte[] json) {
+        ReadReport report = new ReadReport();
         try {
-            var unused = parse(proofreader, json, findings);
+            var unused = parse(nameCheckingReader, json, report);
         } catch (RuntimeException e) {
             // The names were checked before a constructor could miss a value. Other failures are for read to report
         }
-        String misspelling = findings.misspelling();
-        return misspelling == null ? null : cannotRead(misspelling);
+        String namingMismatch = report.namingMismatch();
+        return namingMismatch == null ? null : cannotRead(namingMismatch);
     }
 
     /** Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read. */
@@ -121,9 +121,9 @@ public final class StateCodec<S> {
         return writeChecked(state, null);
     }
 
-    /** Writes the state that follows another one, with the unknown fields of that one. */
+    /** Writes a new state, and carries over the unknown fields of the state {@code before}. */
     public byte[] write(S state, Decoded<S> before) {
-        return writeChecked(state, before.findings.hasUnknown() ? before : null);
+        return writeChecked(state, before.report.hasUnknown() ? before : null);
     }
 
     private byte[] writeChecked(S state, @Nullable Decoded<S> before) {
@@ -146,17 +146,17 @@ public final class StateCodec<S> {
             // The turn may have changed the former state in place, so that state is read again
             json = before == null
                     ? writer.writeValueAsBytes(state)
-                    : new UnknownFields(writer, before.findings)
-                            .keep(before.json, parse(reader, before.json, new Findings()), state);
+                    : new UnknownFields(writer, before.report)
+                            .carryOver(before.json, parse(reader, before.json, new ReadReport()), state);
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
                     cannotKeep("it cannot be written: %s. Mend that field or getter, or mark it with @JsonIgnore"
                             .formatted(reason(e))),
                     e);
         }
-        Difference difference;
+        RoundTripDifference difference;
         try {
-            difference = comparison.between(state, parse(reader, json, new Findings()));
+            difference = comparison.between(state, parse(reader, json, new ReadReport()));
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(cannotKeep("it cannot be read back: " + reasonAndRemedy(e)), e);
         }
@@ -166,8 +166,8 @@ public final class StateCodec<S> {
         return json;
     }
 
-    private S parse(ObjectReader reader, byte[] json, Findings findings) {
-        ObjectReader reporting = reader.withAttribute(Findings.class, findings);
+    private S parse(ObjectReader reader, byte[] json, ReadReport report) {
+        ObjectReader reporting = reader.withAttribute(ReadReport.class, report);
         try (JsonParser parser = ExactDecimals.parser(reporting.createParser(json))) {
             return reporting.readValue(parser);
         }
@@ -197,7 +197,7 @@ public final class StateCodec<S> {
                         .formatted(
                                 path(e), unreadable.getSimpleName(), unreadable.isSealed() ? "" : " and @JsonSubTypes");
             }
-            return reason(e) + ". " + Difference.remedyFor(unreadable);
+            return reason(e) + ". " + RoundTripDifference.remedyFor(unreadable);
         }
         return reason(failure) + ". Use a value that Jackson can read, or mark the field with @JsonIgnore";
     }
@@ -211,6 +211,6 @@ public final class StateCodec<S> {
         for (JacksonException.Reference step : failure.getPath()) {
             path.append(step.getPropertyName() != null ? "." + step.getPropertyName() : "[" + step.getIndex() + "]");
         }
-        return path.isEmpty() ? "" : Difference.shorten(path.toString()) + ": ";
+        return path.isEmpty() ? "" : RoundTripDifference.shorten(path.toString()) + ": ";
     }
 }

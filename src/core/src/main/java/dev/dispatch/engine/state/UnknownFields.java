@@ -18,51 +18,51 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Carries the fields that a read did not consume over to the next state. It walks three trees: the <i>stored</i> JSON, what this version
- * has <i>known</i> of it, and the <i>next</i> state.
+ * Carries the fields that only another version of the application knows over to the next state. It walks three trees together:
+ * <i>stored</i> is the former JSON, <i>known</i> is the former state as this version writes it, and <i>next</i> is the new state.
  */
 final class UnknownFields {
     private final JsonTrees trees;
-    private final Findings findings;
+    private final ReadReport report;
 
-    UnknownFields(ObjectWriter writer, Findings findings) {
+    UnknownFields(ObjectWriter writer, ReadReport report) {
         this.trees = new JsonTrees(writer);
-        this.findings = findings;
+        this.report = report;
     }
 
-    byte[] keep(byte[] stored, Object before, Object after) {
+    byte[] carryOver(byte[] stored, Object before, Object after) {
         JsonNode next = trees.of(after);
-        keep(trees.parse(stored), trees.of(before), next);
+        carryOver(trees.parse(stored), trees.of(before), next);
         return trees.write(next);
     }
 
-    private void keep(JsonNode stored, JsonNode known, JsonNode next) {
+    private void carryOver(JsonNode stored, JsonNode known, JsonNode next) {
         if (stored.isObject() && known.isObject() && next instanceof ObjectNode target) {
-            keepInObject(stored, known, target);
+            carryOverInObject(stored, known, target);
         } else if (stored.isArray() && known.isArray() && next.isArray()) {
             List<@Nullable JsonNode> origins = origins(stored, known);
-            successors(known, next).forEach((former, place) -> {
+            successors(known, next).forEach((former, index) -> {
                 JsonNode origin = origins.get(former);
                 if (origin != null) {
-                    keep(origin, known.get(former), next.get(place));
+                    carryOver(origin, known.get(former), next.get(index));
                 }
             });
         }
     }
 
-    private void keepInObject(JsonNode stored, JsonNode known, ObjectNode next) {
+    private void carryOverInObject(JsonNode stored, JsonNode known, ObjectNode next) {
         Set<String> kept = new HashSet<>(); // of several names of a property, the first is the fresh one
         for (Map.Entry<String, JsonNode> field : stored.properties()) {
             List<String> names = knownNames(field.getKey(), known);
             // Another subtype may mean something else by that name
             if (names.isEmpty()
-                    && findings.isUnknown(field.getKey())
+                    && report.isUnknown(field.getKey())
                     && Objects.equals(trees.typeOf(known), trees.typeOf(next))) {
                 next.putIfAbsent(field.getKey(), field.getValue());
             }
             for (String name : names) {
                 if (next.has(name) && kept.add(name)) {
-                    keep(field.getValue(), known.get(name), next.get(name));
+                    carryOver(field.getValue(), known.get(name), next.get(name));
                 }
             }
         }
@@ -70,7 +70,7 @@ final class UnknownFields {
 
     /** The field itself, and the property of which it is an alias. In another class, both names can be properties. */
     private List<String> knownNames(String field, JsonNode known) {
-        return Stream.concat(Stream.of(field), findings.namesOf(field).stream())
+        return Stream.concat(Stream.of(field), report.namesOf(field).stream())
                 .filter(name -> known.has(name)
                         && (!known.has(field) || known.get(field).equals(known.get(name))))
                 .toList();
@@ -84,10 +84,10 @@ final class UnknownFields {
         for (JsonNode element : known) {
             Integer best = null;
             int fewest = stored.size() == known.size() ? Integer.MAX_VALUE : 1;
-            for (int place : free) {
-                int differences = element.isContainer() ? differences(stored.get(place), element) : 0;
+            for (int index : free) {
+                int differences = element.isContainer() ? differences(stored.get(index), element) : 0;
                 if (differences < fewest) {
-                    best = place;
+                    best = index;
                     fewest = differences;
                 }
                 if (fewest == 0) {
@@ -99,7 +99,7 @@ final class UnknownFields {
         return origins;
     }
 
-    /** Counts the values that both trees have, but not alike. A changed format or a stale computed getter is such a value. */
+    /** Counts the values that differ between the two trees, for example because a format has changed or a computed getter is stale. */
     private int differences(JsonNode stored, JsonNode known) {
         int differences = 0;
         if (stored.isObject() && known.isObject()) {
@@ -108,15 +108,15 @@ final class UnknownFields {
                         knownNames(field.getKey(), known).stream().findFirst().orElse(null);
                 if (name != null) {
                     differences += differences(field.getValue(), known.get(name));
-                } else if (!findings.isUnknown(field.getKey())) {
+                } else if (!report.isUnknown(field.getKey())) {
                     differences++;
                 }
             }
         } else if (stored.isArray() && known.isArray() && stored.size() == known.size()) {
             List<@Nullable JsonNode> origins = known.path(0).isContainer() ? origins(stored, known) : null;
-            for (int place = 0; place < known.size(); place++) {
-                JsonNode origin = origins == null ? stored.get(place) : origins.get(place);
-                differences += origin == null ? 1 : differences(origin, known.get(place));
+            for (int index = 0; index < known.size(); index++) {
+                JsonNode origin = origins == null ? stored.get(index) : origins.get(index);
+                differences += origin == null ? 1 : differences(origin, known.get(index));
             }
         } else if (!stored.equals(known)) {
             differences++;
@@ -125,40 +125,41 @@ final class UnknownFields {
     }
 
     /**
-     * The next place of each former element. An element follows an equal one wherever that was. If the length is the same, a changed one
-     * follows the element of its place, or in a set the only element that is gone.
+     * Maps the index of each former element of an array to its index in the next state. Equal elements match wherever they are. If the
+     * length has stayed the same, a changed element matches the former element at its index. In a set, it matches only if no other
+     * element has changed.
      */
     private Map<Integer, Integer> successors(JsonNode known, JsonNode next) {
         Map<Integer, Integer> successors = new HashMap<>();
-        Map<JsonNode, Deque<Integer>> places = new HashMap<>();
+        Map<JsonNode, Deque<Integer>> indexes = new HashMap<>();
         List<Integer> moved = new ArrayList<>();
-        for (int place = 0; place < Math.max(known.size(), next.size()); place++) {
-            if (known.size() == next.size() && known.get(place).equals(next.get(place))) {
-                successors.put(place, place);
+        for (int index = 0; index < Math.max(known.size(), next.size()); index++) {
+            if (known.size() == next.size() && known.get(index).equals(next.get(index))) {
+                successors.put(index, index);
                 continue;
             }
-            if (place < known.size()) {
-                places.computeIfAbsent(known.get(place), element -> new ArrayDeque<>())
-                        .add(place);
+            if (index < known.size()) {
+                indexes.computeIfAbsent(known.get(index), element -> new ArrayDeque<>())
+                        .add(index);
             }
-            if (place < next.size()) {
-                moved.add(place);
+            if (index < next.size()) {
+                moved.add(index);
             }
         }
         List<Integer> changed = new ArrayList<>();
-        for (int place : moved) {
+        for (int index : moved) {
             Integer former =
-                    places.getOrDefault(next.get(place), new ArrayDeque<>()).poll();
+                    indexes.getOrDefault(next.get(index), new ArrayDeque<>()).poll();
             if (former != null) {
-                successors.put(former, place);
+                successors.put(former, index);
             } else if (known.size() == next.size()) {
-                changed.add(place);
+                changed.add(index);
             }
         }
         if (!trees.isSet(known)) {
-            changed.forEach(place -> successors.putIfAbsent(place, place));
+            changed.forEach(index -> successors.putIfAbsent(index, index));
         } else if (changed.size() == 1) {
-            places.values().forEach(gone -> gone.forEach(former -> successors.put(former, changed.get(0))));
+            indexes.values().forEach(gone -> gone.forEach(former -> successors.put(former, changed.get(0))));
         }
         return successors;
     }

@@ -31,14 +31,14 @@ public final class SpellingCheck {
         if (states.isEmpty() && store.isPresent()) {
             states = store.get().sample(kind.name());
         }
-        List<String> misspellings = states.stream()
-                .map(state -> kind.codec().misspelling(state))
+        List<String> mismatches = states.stream()
+                .map(state -> kind.codec().namingMismatch(state))
                 .filter(Objects::nonNull)
                 .toList();
         // A single state, perhaps edited by hand, must not keep the others from running
-        if (2 * misspellings.size() > states.size()) {
+        if (2 * mismatches.size() > states.size()) {
             throw new StartRefusedException("The workers of %s were written with another naming strategy. %s"
-                    .formatted(kind.name(), misspellings.get(0)));
+                    .formatted(kind.name(), mismatches.get(0)));
         }
     }
 

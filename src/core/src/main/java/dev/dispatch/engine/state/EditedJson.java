@@ -10,8 +10,11 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** JSON that a person has written. A mapper forgives what is a mistake here: a mistyped field, or a number that it rounds. */
-final class Edit {
+/**
+ * A state that a person has edited in the console. It finds mistakes that a mapper would silently accept: a mistyped field, or a
+ * number that gets rounded.
+ */
+final class EditedJson {
     private static final JsonMapper STRICT = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -19,8 +22,8 @@ final class Edit {
 
     private final JsonNode written;
 
-    /** Throws an {@link IllegalArgumentException} unless it is JSON with a value. */
-    Edit(byte[] json) {
+    /** Throws an {@link IllegalArgumentException} if the JSON is invalid, empty or null. */
+    EditedJson(byte[] json) {
         try {
             written = STRICT.readTree(json);
         } catch (JacksonException e) {
@@ -33,25 +36,25 @@ final class Edit {
     }
 
     /**
-     * What the state lacks of this JSON; null if it has all.
+     * Describes the first part of this JSON that the new state would lose; null if nothing is lost.
      *
      * @param before the former state. Its unknown fields belong to another version, and may stay
      * @param kept the new state as the codec writes it
      */
     @Nullable
-    String loss(Findings findings, byte[] before, byte[] kept) {
+    String findLoss(ReadReport report, byte[] before, byte[] kept) {
         JsonNode former;
         try {
             former = STRICT.readTree(before);
         } catch (JacksonException damaged) {
             former = STRICT.missingNode(); // the edit repairs it
         }
-        return loss("", written, STRICT.readTree(kept), List.of(former), findings);
+        return findLoss("", written, STRICT.readTree(kept), List.of(former), report);
     }
 
     /** {@code former} has the values that this path had before: one for each element of the arrays on the way. */
-    private static @Nullable String loss(
-            String path, JsonNode given, JsonNode kept, List<JsonNode> former, Findings findings) {
+    private static @Nullable String findLoss(
+            String path, JsonNode given, JsonNode kept, List<JsonNode> former, ReadReport report) {
         if (given.isNumber() && kept.isNumber() && given.decimalValue().compareTo(kept.decimalValue()) != 0) {
             return "%s would become %s".formatted(path.isEmpty() ? "it" : path, kept);
         }
@@ -62,9 +65,9 @@ final class Edit {
                     .filter(each -> each.has(name))
                     .map(each -> each.get(name))
                     .toList();
-            String loss = !kept.has(name) && findings.isUnknown(name) && values.isEmpty()
+            String loss = !kept.has(name) && report.isUnknown(name) && values.isEmpty()
                     ? "it has no field " + at
-                    : loss(at, field.getValue(), kept.path(name), values, findings);
+                    : findLoss(at, field.getValue(), kept.path(name), values, report);
             if (loss != null) {
                 return loss;
             }
@@ -74,12 +77,12 @@ final class Edit {
         for (int index = 0; given.isArray() && index < given.size(); index++) {
             JsonNode element = given.get(index);
             String at = path + "[" + index + "]";
-            String loss = loss(at, element, kept.path(index), elements, findings);
+            String loss = findLoss(at, element, kept.path(index), elements, report);
             // A set may come back in another order
             if (loss != null
                     && kept.valueStream()
                             .filter(other -> other.getNodeType() == element.getNodeType())
-                            .allMatch(other -> loss(at, element, other, elements, findings) != null)) {
+                            .allMatch(other -> findLoss(at, element, other, elements, report) != null)) {
                 return loss;
             }
         }

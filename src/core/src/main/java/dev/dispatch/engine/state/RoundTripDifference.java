@@ -12,27 +12,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of a state that would come back as another one.
+ * A value of a state that would change in a round trip through JSON.
  *
  * @param owner the innermost class whose field has the value
  */
-record Difference(
+record RoundTripDifference(
         String path,
         @Nullable Class<?> owner,
         @Nullable Object value,
         @Nullable Object copy) {
     private static final int LONGEST_TEXT = 80;
 
-    Difference(@Nullable Object value, @Nullable Object copy) {
+    RoundTripDifference(@Nullable Object value, @Nullable Object copy) {
         this("", null, value, copy);
     }
 
-    Difference inField(Class<?> type, String name) {
-        return new Difference("." + name + path, owner == null ? type : owner, value, copy);
+    RoundTripDifference inField(Class<?> type, String name) {
+        return new RoundTripDifference("." + name + path, owner == null ? type : owner, value, copy);
     }
 
-    Difference at(@Nullable Object key) {
-        return new Difference("[" + shorten(String.valueOf(key)) + "]" + path, owner, value, copy);
+    RoundTripDifference at(@Nullable Object key) {
+        return new RoundTripDifference("[" + shorten(String.valueOf(key)) + "]" + path, owner, value, copy);
     }
 
     String describe() {
@@ -40,7 +40,7 @@ record Difference(
                 .formatted(path.isEmpty() ? "it" : shorten(path), show(copy), show(value), remedy());
     }
 
-    /** How to make Jackson set the fields of a class. */
+    /** Returns advice on how to let Jackson set the fields of a class. */
     static String remedyFor(Class<?> type) {
         boolean isKotlin = Stream.of(type.getAnnotations())
                 .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
@@ -50,7 +50,7 @@ record Difference(
                         .formatted(type.getSimpleName());
     }
 
-    /** Also drops the dot before the first field of a path. */
+    /** Abbreviates a text for a message, and drops the dot before the first field of a path. */
     static String shorten(String text) {
         String shown = text.startsWith(".") ? text.substring(1) : text;
         return shown.codePointCount(0, shown.length()) <= LONGEST_TEXT

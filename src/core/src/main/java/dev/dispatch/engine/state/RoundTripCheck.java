@@ -1,6 +1,6 @@
 package dev.dispatch.engine.state;
 
-import dev.dispatch.engine.state.KeptFields.Kept;
+import dev.dispatch.engine.state.ComparedFields.ComparedField;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -25,27 +25,27 @@ import tools.jackson.databind.ObjectMapper;
  * Compares a state with the copy that was read from its JSON, field by field. It trusts {@code equals} only for values that Jackson writes
  * as a whole, because a class may have none, or one that compares only ids.
  */
-final class Comparison {
-    private final KeptFields fields;
+final class RoundTripCheck {
+    private final ComparedFields fields;
     private final ObjectMapper mapper;
 
-    Comparison(KeptFields fields, ObjectMapper mapper) {
+    RoundTripCheck(ComparedFields fields, ObjectMapper mapper) {
         this.fields = fields;
         this.mapper = mapper;
     }
 
-    /** Returns the first difference that {@link Tolerance} does not allow, or null. */
+    /** Returns the first difference that {@link RoundTripTolerance} does not allow, or null. */
     @Nullable
-    Difference between(@Nullable Object state, @Nullable Object copy) {
+    RoundTripDifference between(@Nullable Object state, @Nullable Object copy) {
         return new Walk().compare(state, copy, Set.of());
     }
 
     private final class Walk {
-        /** Objects with their copies, which are equal or being compared. {@code @JsonIdentityInfo} allows cycles. */
+        /** The objects that were or are being compared, with their copies. This ends the cycles that {@code @JsonIdentityInfo} allows. */
         private @Nullable IdentityHashMap<Object, Object> visited;
 
         @Nullable
-        Difference compare(@Nullable Object value, @Nullable Object copy, Set<String> excluded) {
+        RoundTripDifference compare(@Nullable Object value, @Nullable Object copy, Set<String> excluded) {
             if (value == copy || ((value instanceof String || value instanceof Number) && value.equals(copy))) {
                 return null;
             }
@@ -62,7 +62,7 @@ final class Comparison {
                 return compareCollections(Arrays.asList(elements), Arrays.asList(others), excluded);
             }
             if (value instanceof Map.Entry<?, ?> entry && copy instanceof Map.Entry<?, ?> other) {
-                Difference key = compare(entry.getKey(), other.getKey(), excluded);
+                RoundTripDifference key = compare(entry.getKey(), other.getKey(), excluded);
                 return key != null ? key : compare(entry.getValue(), other.getValue(), excluded);
             }
             if (value instanceof Optional<?> optional && copy instanceof Optional<?> other) {
@@ -71,11 +71,11 @@ final class Comparison {
             if (value instanceof AtomicReference<?> reference && copy instanceof AtomicReference<?> other) {
                 return compare(reference.get(), other.get(), excluded);
             }
-            List<Kept> kept = isSameClass(value, copy) ? fields.of(copy.getClass()) : null;
+            List<ComparedField> kept = isSameClass(value, copy) ? fields.of(copy.getClass()) : null;
             if (kept != null) {
                 return compareFields(value, copy, kept, excluded);
             }
-            return differenceUnless(Objects.deepEquals(value, copy) || isWrittenAlike(value, copy), value, copy);
+            return differenceUnless(Objects.deepEquals(value, copy) || hasSameJson(value, copy), value, copy);
         }
 
         private static boolean isSameClass(Object value, Object copy) {
@@ -83,30 +83,35 @@ final class Comparison {
             return type == copy.getClass() || (type.isAnonymousClass() && type.getSuperclass() == copy.getClass());
         }
 
-        private static @Nullable Difference differenceUnless(
+        private static @Nullable RoundTripDifference differenceUnless(
                 boolean isSame, @Nullable Object value, @Nullable Object copy) {
-            return isSame || Tolerance.allows(value, copy) ? null : new Difference(value, copy);
+            return isSame || RoundTripTolerance.allows(value, copy) ? null : new RoundTripDifference(value, copy);
         }
 
-        /** For values whose fields are hidden and that have no {@code equals}, such as {@code AtomicLong} and {@code Pattern}. */
-        private boolean isWrittenAlike(Object value, Object copy) {
+        /**
+         * Compares values by their JSON if their fields are hidden and they have no {@code equals}, such as {@code AtomicLong} and {@code
+         * Pattern}.
+         */
+        private boolean hasSameJson(Object value, Object copy) {
             Class<?> type = value.getClass();
-            if (type != copy.getClass() || type.isArray() || KeptFields.hasEquals(type)) {
+            if (type != copy.getClass() || type.isArray() || ComparedFields.hasEquals(type)) {
                 return false;
             }
             String json = mapper.writeValueAsString(value);
             return (type == Object.class || !json.equals("{}")) && json.equals(mapper.writeValueAsString(copy));
         }
 
-        private @Nullable Difference compareFields(Object value, Object copy, List<Kept> kept, Set<String> excluded) {
+        private @Nullable RoundTripDifference compareFields(
+                Object value, Object copy, List<ComparedField> kept, Set<String> excluded) {
             if (!(value instanceof Record)) {
                 visited = visited == null ? new IdentityHashMap<>() : visited;
                 if (visited.put(value, copy) == copy) {
                     return null;
                 }
             }
-            for (Kept field : kept) {
-                Difference difference = excluded.contains(field.letters()) ? null : compareField(field, value, copy);
+            for (ComparedField field : kept) {
+                RoundTripDifference difference =
+                        excluded.contains(field.normalizedName()) ? null : compareField(field, value, copy);
                 if (difference != null) {
                     if (visited != null) {
                         visited.remove(value);
@@ -117,7 +122,7 @@ final class Comparison {
             return null;
         }
 
-        private @Nullable Difference compareField(Kept field, Object owner, Object ownersCopy) {
+        private @Nullable RoundTripDifference compareField(ComparedField field, Object owner, Object ownersCopy) {
             Object value = ReflectionUtils.getField(field.field(), owner);
             Object copy = ReflectionUtils.getField(field.field(), ownersCopy);
             if ((value == null) != (copy == null) && field.accessor() != null) {
@@ -128,39 +133,39 @@ final class Comparison {
             return compare(value, copy, field.excludedInside());
         }
 
-        private @Nullable Difference compareCollections(
+        private @Nullable RoundTripDifference compareCollections(
                 Collection<?> elements, Collection<?> others, Set<String> excluded) {
             if (elements.size() != others.size()) {
-                return new Difference(elements, others);
+                return new RoundTripDifference(elements, others);
             }
             boolean isSorted = elements instanceof SortedSet && others instanceof SortedSet;
             boolean isOrdered = (elements instanceof List || elements instanceof Deque) && !(others instanceof Set);
             Iterator<?> copies = isOrdered || isSorted
                     ? others.iterator()
                     : counterparts(elements, others, excluded).iterator();
-            int place = 0;
+            int index = 0;
             for (Object element : elements) {
-                Difference difference = compare(element, copies.next(), excluded);
+                RoundTripDifference difference = compare(element, copies.next(), excluded);
                 if (difference != null) {
-                    return isSorted ? new Difference(elements, others) : difference.at(place);
+                    return isSorted ? new RoundTripDifference(elements, others) : difference.at(index);
                 }
-                place++;
+                index++;
             }
             return null;
         }
 
-        private @Nullable Difference compareMaps(Map<?, ?> map, Map<?, ?> other, Set<String> excluded) {
+        private @Nullable RoundTripDifference compareMaps(Map<?, ?> map, Map<?, ?> other, Set<String> excluded) {
             if (map.size() != other.size()) {
-                return new Difference(map, other);
+                return new RoundTripDifference(map, other);
             }
             boolean isSorted = map instanceof SortedMap && other instanceof SortedMap;
             Iterator<?> keys =
                     (isSorted ? other.keySet() : counterparts(map.keySet(), other.keySet(), excluded)).iterator();
             for (Map.Entry<?, ?> entry : map.entrySet()) {
                 Object key = keys.next();
-                Difference difference = compare(entry.getKey(), key, excluded);
+                RoundTripDifference difference = compare(entry.getKey(), key, excluded);
                 if (difference != null && isSorted) {
-                    return new Difference(map, other);
+                    return new RoundTripDifference(map, other);
                 }
                 difference = difference != null ? difference : compare(entry.getValue(), other.get(key), excluded);
                 if (difference != null) {
@@ -170,18 +175,18 @@ final class Comparison {
             return null;
         }
 
-        /** The copies in the order of the elements. An element without a like copy gets one that is left over. */
+        /** Returns the copies in the order of the elements. An element without an equal copy is paired with a copy that is left over. */
         private List<@Nullable Object> counterparts(
                 Collection<?> elements, Collection<?> others, Set<String> excluded) {
             List<@Nullable Object> copies = new ArrayList<>(others);
-            Map<@Nullable Object, Integer> places = new HashMap<>();
-            for (int place = 0; place < copies.size(); place++) {
-                places.put(copies.get(place), place);
+            Map<@Nullable Object, Integer> indexes = new HashMap<>();
+            for (int index = 0; index < copies.size(); index++) {
+                indexes.put(copies.get(index), index);
             }
             BitSet taken = new BitSet();
             List<Integer> matches = new ArrayList<>(copies.size());
             for (Object element : elements) {
-                int match = places.getOrDefault(element, -1);
+                int match = indexes.getOrDefault(element, -1);
                 if (match < 0 || taken.get(match)) {
                     match = search(element, copies, taken, excluded);
                 }
@@ -192,18 +197,18 @@ final class Comparison {
             }
             List<@Nullable Object> counterparts = new ArrayList<>(copies.size());
             for (int match : matches) {
-                int place = match >= 0 ? match : taken.nextClearBit(0);
-                taken.set(place);
-                counterparts.add(copies.get(place));
+                int index = match >= 0 ? match : taken.nextClearBit(0);
+                taken.set(index);
+                counterparts.add(copies.get(index));
             }
             return counterparts;
         }
 
         private int search(
                 @Nullable Object element, List<@Nullable Object> copies, BitSet taken, Set<String> excluded) {
-            for (int place = taken.nextClearBit(0); place < copies.size(); place = taken.nextClearBit(place + 1)) {
-                if (compare(element, copies.get(place), excluded) == null) {
-                    return place;
+            for (int index = taken.nextClearBit(0); index < copies.size(); index = taken.nextClearBit(index + 1)) {
+                if (compare(element, copies.get(index), excluded) == null) {
+                    return index;
                 }
             }
             return -1;

@@ -21,7 +21,7 @@ import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.json.JsonMapper;
 
 /** States that were written under another naming strategy. */
-class SpellingTests {
+class NamingStrategyTests {
     private static final JsonMapper SNAKE = mapper(PropertyNamingStrategies.SNAKE_CASE);
     private static final byte[] STORED = json("{'url':'a','pollCount':4}");
 
@@ -38,7 +38,7 @@ class SpellingTests {
         StateCodec<Site> codec = codec(SNAKE, Site.class);
         assertThatIllegalStateException()
                 .isThrownBy(() -> codec.read(STORED))
-                .withMessage(codec.misspelling(STORED))
+                .withMessage(codec.namingMismatch(STORED))
                 .withMessage("""
                         Cannot read the state as Site: it has the field "pollCount", but Site now spells it "poll_count". \
                         Restore the naming strategy that wrote the state, pin that strategy with @JsonNaming on Site, \
@@ -54,7 +54,7 @@ class SpellingTests {
         assertThat(codec(Site.class).read(STORED).state()).isEqualTo(new Site("a", 4));
         assertThat(codec(SNAKE, Pinned.class).read(STORED).state()).isEqualTo(new Pinned("a", 4));
         assertThat(codec(SNAKE, Aliased.class).read(STORED).state()).isEqualTo(new Aliased("a", 4));
-        assertThat(codec(SNAKE, Aliased.class).misspelling(STORED)).isNull();
+        assertThat(codec(SNAKE, Aliased.class).namingMismatch(STORED)).isNull();
     }
 
     @Test
@@ -69,7 +69,7 @@ class SpellingTests {
         for (JsonMapper writer : mappers) {
             byte[] stored = writer.writeValueAsBytes(new Site("a", 4));
             for (JsonMapper reader : mappers) {
-                assertThat(codec(reader, Site.class).misspelling(stored) == null)
+                assertThat(codec(reader, Site.class).namingMismatch(stored) == null)
                         .as(Codecs.text(stored))
                         .isEqualTo(reader == writer);
             }
@@ -100,14 +100,14 @@ class SpellingTests {
     }
 
     @Test
-    void misspellingIsNamedIfAConstructorMissesTheValue() {
+    void mismatchIsNamedIfAConstructorMissesTheValue() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> codec(Strict.class).read(json("{'user_name':'a'}")))
                 .withMessageContaining("@JsonAlias(\"user_name\")");
     }
 
     @Test
-    void otherStatesAreNoMisspellings() {
+    void otherStatesAreNoMismatches() {
         for (String state : List.of(
                 "{'url':'a'}",
                 "{'url':'a','visits':1}",
@@ -118,12 +118,12 @@ class SpellingTests {
                 "{}",
                 "[1",
                 "")) {
-            assertThat(codec(Site.class).misspelling(json(state))).as(state).isNull();
+            assertThat(codec(Site.class).namingMismatch(json(state))).as(state).isNull();
         }
         JsonMapper lenient = JsonMapper.builder()
                 .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
                 .build();
-        assertThat(codec(lenient, Site.class).misspelling(json("{'URL':'a','PollCount':1}")))
+        assertThat(codec(lenient, Site.class).namingMismatch(json("{'URL':'a','PollCount':1}")))
                 .isNull();
     }
 

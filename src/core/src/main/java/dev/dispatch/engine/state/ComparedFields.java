@@ -26,29 +26,33 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 
-/** Learns, for each class that Jackson writes property by property, which of its Java fields must come back. */
-final class KeptFields extends ValueSerializerModifier {
+/** Records which Java fields must survive a round trip through JSON, for each class that Jackson writes property by property. */
+final class ComparedFields extends ValueSerializerModifier {
     /**
      * A field that the application has not excluded on purpose.
      *
      * @param accessor what Jackson writes for the field, if anything
-     * @param excludedInside the {@linkplain Spelling#letters letters} of the names that an annotation on the field excludes from its value
+     * @param excludedInside the {@linkplain PropertyNames#normalize normalized} names that an annotation on the field excludes from its value
      */
-    record Kept(Field field, String letters, @Nullable AnnotatedMember accessor, Set<String> excludedInside) {}
+    record ComparedField(
+            Field field, String normalizedName, @Nullable AnnotatedMember accessor, Set<String> excludedInside) {}
 
-    private static final ClassValue<Optional<List<Kept>>> ALL_FIELDS = new ClassValue<>() {
+    private static final ClassValue<Optional<List<ComparedField>>> ALL_FIELDS = new ClassValue<>() {
         @Override
-        protected Optional<List<Kept>> computeValue(Class<?> type) {
+        protected Optional<List<ComparedField>> computeValue(Class<?> type) {
             return allFields(type);
         }
     };
 
-    private final Map<Class<?>, List<Kept>> classes = new ConcurrentHashMap<>();
+    private final Map<Class<?>, List<ComparedField>> classes = new ConcurrentHashMap<>();
 
-    /** Returns null if the fields of the class say nothing: its module hides them, or it has its own serializer and {@code equals}. */
+    /**
+     * Returns null if the class cannot be compared by its fields, because its module hides them, or because it has its own serializer
+     * and {@code equals}.
+     */
     @Nullable
-    List<Kept> of(Class<?> type) {
-        List<Kept> kept = classes.get(type);
+    List<ComparedField> of(Class<?> type) {
+        List<ComparedField> kept = classes.get(type);
         return kept != null ? kept : ALL_FIELDS.get(type).orElse(null);
     }
 
@@ -58,16 +62,16 @@ final class KeptFields extends ValueSerializerModifier {
                         method -> ReflectionUtils.isEqualsMethod(method) && method.getDeclaringClass() != Object.class);
     }
 
-    private static Optional<List<Kept>> allFields(Class<?> type) {
+    private static Optional<List<ComparedField>> allFields(Class<?> type) {
         // The equals of a record compares arrays by identity
         if (type.isArray() || type.getName().startsWith("java.") || (hasEquals(type) && !type.isRecord())) {
             return Optional.empty();
         }
-        List<Kept> kept = new ArrayList<>();
+        List<ComparedField> kept = new ArrayList<>();
         ReflectionUtils.doWithFields(
                 type,
-                field -> kept.add(new Kept(field, Spelling.letters(field.getName()), null, Set.of())),
-                KeptFields::isData);
+                field -> kept.add(new ComparedField(field, PropertyNames.normalize(field.getName()), null, Set.of())),
+                ComparedFields::isData);
         return kept.stream().allMatch(each -> each.field().trySetAccessible()) ? Optional.of(kept) : Optional.empty();
     }
 
@@ -87,17 +91,17 @@ final class KeptFields extends ValueSerializerModifier {
         Set<String> excluded = excluded(config, type);
         JsonIncludeProperties.Value inclusions = config.getDefaultPropertyInclusions(bean.getBeanClass(), type);
         Set<String> included = inclusions == null ? null : inclusions.getIncluded();
-        List<Kept> kept = new ArrayList<>();
+        List<ComparedField> kept = new ArrayList<>();
         for (AnnotatedField field : type.fields()) {
-            String letters = Spelling.letters(field.getName());
+            String normalizedName = PropertyNames.normalize(field.getName());
             BeanPropertyDefinition property = bean.get().findProperties().stream()
                     .filter(each -> each.getInternalName().equals(field.getName()))
                     .findAny()
                     .orElse(null);
             String name = property == null ? field.getName() : property.getName();
             if (!isData(field.getAnnotated())
-                    || excluded.contains(letters)
-                    || excluded.contains(Spelling.letters(name))
+                    || excluded.contains(normalizedName)
+                    || excluded.contains(PropertyNames.normalize(name))
                     || (included != null && !included.contains(name))
                     || hasIgnoredType(config, field)) {
                 continue;
@@ -106,11 +110,11 @@ final class KeptFields extends ValueSerializerModifier {
                 return writers;
             }
             AnnotatedMember accessor = property == null ? null : property.getAccessor();
-            kept.add(new Kept(
+            kept.add(new ComparedField(
                     field.getAnnotated(),
-                    letters,
+                    normalizedName,
                     accessor,
-                    letters(config.getAnnotationIntrospector()
+                    normalize(config.getAnnotationIntrospector()
                             .findPropertyIgnoralByName(config, accessor == null ? field : accessor))));
         }
         classes.put(bean.getBeanClass(), List.copyOf(kept));
@@ -118,16 +122,16 @@ final class KeptFields extends ValueSerializerModifier {
     }
 
     private static Set<String> excluded(SerializationConfig config, AnnotatedClass type) {
-        Set<String> excluded = new HashSet<>(letters(config.getDefaultPropertyIgnorals(type.getRawType(), type)));
+        Set<String> excluded = new HashSet<>(normalize(config.getDefaultPropertyIgnorals(type.getRawType(), type)));
         for (AnnotatedField field : type.fields()) {
             if (isExcluded(config, field)) {
-                excluded.add(Spelling.letters(field.getName()));
+                excluded.add(PropertyNames.normalize(field.getName()));
             }
         }
         for (AnnotatedMethod method : type.memberMethods()) {
             if (isExcluded(config, method)) {
-                excluded.add(Spelling.letters(method.getName()));
-                excluded.add(Spelling.letters(method.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "")));
+                excluded.add(PropertyNames.normalize(method.getName()));
+                excluded.add(PropertyNames.normalize(method.getName().replaceFirst("^(get|set|is)(?=\\p{Lu})", "")));
             }
         }
         return excluded;
@@ -147,9 +151,9 @@ final class KeptFields extends ValueSerializerModifier {
                 || Boolean.TRUE.equals(config.getAnnotationIntrospector().isIgnorableType(config, type));
     }
 
-    private static Set<String> letters(JsonIgnoreProperties.@Nullable Value ignored) {
+    private static Set<String> normalize(JsonIgnoreProperties.@Nullable Value ignored) {
         return ignored == null
                 ? Set.of()
-                : ignored.getIgnored().stream().map(Spelling::letters).collect(Collectors.toUnmodifiableSet());
+                : ignored.getIgnored().stream().map(PropertyNames::normalize).collect(Collectors.toUnmodifiableSet());
     }
 }

@@ -28,10 +28,10 @@ import tools.jackson.databind.node.NullNode;
 
 /**
  * The changes of a value that are not refused, because they are harmless or the application has asked for them. {@link ExactMapper} never
- * cuts a time or changes a scale, so only a format or serializer of the application does.
+ * truncates a time or changes a scale, so only a format or serializer of the application does.
  */
 @SuppressWarnings("JavaUtilDate") // states may have them
-final class Tolerance {
+final class RoundTripTolerance {
     private static final Set<Object> EMPTY = Set.of(
             "",
             Optional.empty(),
@@ -49,14 +49,14 @@ final class Tolerance {
             Double.class,
             BigDecimal.class);
 
-    private Tolerance() {}
+    private RoundTripTolerance() {}
 
     static boolean allows(@Nullable Object value, @Nullable Object copy) {
         if (value == null || copy == null) {
             return copy != null && isEmpty(copy);
         }
         if (value instanceof JsonNode tree && copy instanceof JsonNode other) {
-            return tree.equals(Tolerance::compareLeaves, other);
+            return tree.equals(RoundTripTolerance::compareLeaves, other);
         }
         if (value instanceof Number number && copy instanceof Number other) {
             return (other instanceof BigDecimal || !(number instanceof BigDecimal)) && isSameAmount(number, other);
@@ -66,9 +66,9 @@ final class Tolerance {
                     && time.getTimeZone().hasSameRules(other.getTimeZone());
         }
         if (value instanceof Date date && copy instanceof Date other) {
-            return isCut(date, other);
+            return isTruncated(date, other);
         }
-        return value.getClass() == copy.getClass() && isCutTime(value, copy);
+        return value.getClass() == copy.getClass() && isTruncatedTime(value, copy);
     }
 
     /** Jackson reads a null as an empty {@code Optional}, and as any empty value with {@code Nulls.AS_EMPTY}. */
@@ -100,7 +100,7 @@ final class Tolerance {
                 && (!(number instanceof Double || number instanceof Float) || Double.isFinite(number.doubleValue()));
     }
 
-    private static boolean isCut(Date date, Date copy) {
+    private static boolean isTruncated(Date date, Date copy) {
         long lost = date.getTime() - copy.getTime();
         if (lost == 0) {
             return date.compareTo(copy) == 0; // Jackson drops the microseconds of a Timestamp
@@ -109,24 +109,24 @@ final class Tolerance {
         boolean isDay = lost >= 0
                 && lost < Duration.ofHours(25).toMillis()
                 && copy.getTime() % Duration.ofMinutes(15).toMillis() == 0;
-        return isDay || isCutTime(Instant.ofEpochMilli(date.getTime()), Instant.ofEpochMilli(copy.getTime()));
+        return isDay || isTruncatedTime(Instant.ofEpochMilli(date.getTime()), Instant.ofEpochMilli(copy.getTime()));
     }
 
-    private static boolean isCutTime(Object value, Object copy) {
+    private static boolean isTruncatedTime(Object value, Object copy) {
         if (value instanceof ZonedDateTime time) {
-            return isCut(unit -> time.truncatedTo(unit).toInstant(), ((ZonedDateTime) copy).toInstant());
+            return isTruncated(unit -> time.truncatedTo(unit).toInstant(), ((ZonedDateTime) copy).toInstant());
         }
         if (value instanceof OffsetDateTime time) {
-            return isCut(unit -> time.truncatedTo(unit).toInstant(), ((OffsetDateTime) copy).toInstant());
+            return isTruncated(unit -> time.truncatedTo(unit).toInstant(), ((OffsetDateTime) copy).toInstant());
         }
-        return (value instanceof Instant instant && isCut(instant::truncatedTo, copy))
-                || (value instanceof LocalDateTime dateTime && isCut(dateTime::truncatedTo, copy))
-                || (value instanceof LocalTime time && isCut(time::truncatedTo, copy))
-                || (value instanceof OffsetTime offsetTime && isCut(offsetTime::truncatedTo, copy))
-                || (value instanceof Duration duration && isCut(duration::truncatedTo, copy));
+        return (value instanceof Instant instant && isTruncated(instant::truncatedTo, copy))
+                || (value instanceof LocalDateTime dateTime && isTruncated(dateTime::truncatedTo, copy))
+                || (value instanceof LocalTime time && isTruncated(time::truncatedTo, copy))
+                || (value instanceof OffsetTime offsetTime && isTruncated(offsetTime::truncatedTo, copy))
+                || (value instanceof Duration duration && isTruncated(duration::truncatedTo, copy));
     }
 
-    private static boolean isCut(Function<ChronoUnit, Object> cut, Object copy) {
+    private static boolean isTruncated(Function<ChronoUnit, Object> truncate, Object copy) {
         return Stream.of(
                         ChronoUnit.NANOS,
                         ChronoUnit.MICROS,
@@ -135,7 +135,7 @@ final class Tolerance {
                         ChronoUnit.MINUTES,
                         ChronoUnit.HOURS,
                         ChronoUnit.DAYS)
-                .map(cut)
+                .map(truncate)
                 .anyMatch(copy::equals);
     }
 }

@@ -10,15 +10,15 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 
-/** What one read has noticed about the names of fields, at any depth. */
-final class Findings {
+/** The unknown fields, aliases and naming mismatches that one read of a state has found, at any depth. */
+final class ReadReport {
     private final Set<String> unknown = new HashSet<>();
     private final Map<String, Set<String>> namesByAlias = new HashMap<>();
-    private @Nullable String misspelling;
+    private @Nullable String namingMismatch;
 
-    static Findings of(DeserializationContext context) {
+    static ReadReport of(DeserializationContext context) {
         // A deserializer of the application may start a read of its own
-        return context.getAttribute(Findings.class) instanceof Findings findings ? findings : new Findings();
+        return context.getAttribute(ReadReport.class) instanceof ReadReport report ? report : new ReadReport();
     }
 
     boolean hasUnknown() {
@@ -41,19 +41,19 @@ final class Findings {
         return namesByAlias.getOrDefault(alias, Set.of());
     }
 
-    void addMisspelling(String reason) {
-        if (misspelling == null) {
-            misspelling = reason;
+    void addNamingMismatch(String reason) {
+        if (namingMismatch == null) {
+            namingMismatch = reason;
         }
     }
 
     @Nullable
-    String misspelling() {
-        return misspelling;
+    String namingMismatch() {
+        return namingMismatch;
     }
 
-    boolean needProofreading() {
-        return hasUnknown() || misspelling != null;
+    boolean needsNameCheck() {
+        return hasUnknown() || namingMismatch != null;
     }
 
     /** Notes the fields that no deserializer consumes. */

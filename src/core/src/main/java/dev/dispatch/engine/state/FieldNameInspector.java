@@ -28,12 +28,15 @@ import tools.jackson.databind.introspect.ClassIntrospector;
 import tools.jackson.databind.util.NameTransformer;
 import tools.jackson.databind.util.TokenBuffer;
 
-/** Looks at the names in a JSON object before its class reads it: drops stale aliases, and reports to {@link Findings}. */
-final class FieldNames extends ValueDeserializerModifier {
-    /** Else only classes with aliases, an any-setter or unwrapped values are checked. The others report their unknown fields. */
+/** Looks at the names in a JSON object before its class reads it: drops stale aliases, and reports to {@link ReadReport}. */
+final class FieldNameInspector extends ValueDeserializerModifier {
+    /**
+     * If false, only classes with aliases, an any-setter or unwrapped values are checked. Jackson itself reports the unknown fields of
+     * other classes.
+     */
     private final boolean checksEveryClass;
 
-    FieldNames(boolean checksEveryClass) {
+    FieldNameInspector(boolean checksEveryClass) {
         this.checksEveryClass = checksEveryClass;
     }
 
@@ -55,22 +58,25 @@ final class FieldNames extends ValueDeserializerModifier {
         if (!(deserializer instanceof BeanDeserializerBase beans)) {
             return deserializer;
         }
-        Spelling spelling = spelling(config, bean.get(), beans);
-        boolean hasAliases = spelling.properties().stream()
+        PropertyNames propertyNames = propertyNames(config, bean.get(), beans);
+        boolean hasAliases = propertyNames.properties().stream()
                 .anyMatch(property -> !property.aliases().isEmpty());
         boolean unwraps =
                 bean.get().findProperties().stream().anyMatch(property -> unwrapper(config, property) != null);
         if (unwraps) {
             Set<String> names = new HashSet<>();
             collectNames(config, bean.get(), NameTransformer.NOP, List.of(), names);
-            return new Checking(beans, spelling, names);
+            return new InspectingDeserializer(beans, propertyNames, names);
         }
         return checksEveryClass || hasAliases || hasAnySetter(config, bean.get(), beans)
-                ? new Checking(beans, spelling, Set.of())
+                ? new InspectingDeserializer(beans, propertyNames, Set.of())
                 : beans;
     }
 
-    /** Deserializers tell this only since Jackson 3.1, which Spring Boot 4.0.0 lacks. */
+    /**
+     * Returns how an unwrapped property renames its fields. Deserializers expose that only since Jackson 3.1, which Spring Boot 4.0.0
+     * lacks.
+     */
     private static boolean hasAnySetter(
             DeserializationConfig config, BeanDescription bean, BeanDeserializerBase beans) {
         SettableBeanProperty[] arguments = beans.getValueInstantiator().getFromObjectArguments(config);
@@ -117,7 +123,8 @@ final class FieldNames extends ValueDeserializerModifier {
         }
     }
 
-    private static Spelling spelling(DeserializationConfig config, BeanDescription bean, BeanDeserializerBase beans) {
+    private static PropertyNames propertyNames(
+            DeserializationConfig config, BeanDescription bean, BeanDeserializerBase beans) {
         Set<String> ignored = new HashSet<>(bean.getIgnoredPropertyNames());
         JsonIgnoreProperties.Value ignorals =
                 config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
@@ -126,7 +133,7 @@ final class FieldNames extends ValueDeserializerModifier {
         }
         Map<String, SettableBeanProperty> settable = new LinkedHashMap<>();
         beans.properties().forEachRemaining(property -> settable.put(property.getName(), property));
-        List<Spelling.Property> properties = new ArrayList<>();
+        List<PropertyNames.Property> properties = new ArrayList<>();
         for (BeanPropertyDefinition definition : bean.findProperties()) {
             SettableBeanProperty property = settable.get(definition.getName());
             if (property == null || ignored.contains(definition.getName())) {
@@ -136,31 +143,32 @@ final class FieldNames extends ValueDeserializerModifier {
                         .map(PropertyName::getSimpleName)
                         .filter(alias -> !settable.containsKey(alias))
                         .toList();
-                properties.add(new Spelling.Property(definition.getName(), definition.getInternalName(), aliases));
+                properties.add(new PropertyNames.Property(definition.getName(), definition.getInternalName(), aliases));
             }
         }
-        return new Spelling(bean.getBeanClass(), properties, ignored, beans.isCaseInsensitive());
+        return new PropertyNames(bean.getBeanClass(), properties, ignored, beans.isCaseInsensitive());
     }
 
-    private static final class Checking extends DelegatingDeserializer {
-        private final Spelling spelling;
+    private static final class InspectingDeserializer extends DelegatingDeserializer {
+        private final PropertyNames propertyNames;
 
         /** All names, if the class has unwrapped values; else empty. */
         private final Set<String> flatNames;
 
-        Checking(ValueDeserializer<?> beans, Spelling spelling, Set<String> flatNames) {
+        InspectingDeserializer(ValueDeserializer<?> beans, PropertyNames propertyNames, Set<String> flatNames) {
             super(beans);
             this.flatNames = flatNames;
-            this.spelling = spelling;
+            this.propertyNames = propertyNames;
         }
 
         @Override
         protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> beans) {
             // An annotation on the property may have made the names case-insensitive
             boolean ignoresCase = beans instanceof BeanDeserializerBase contextual && contextual.isCaseInsensitive();
-            return new Checking(
+            return new InspectingDeserializer(
                     beans,
-                    new Spelling(spelling.type(), spelling.properties(), spelling.ignored(), ignoresCase),
+                    new PropertyNames(
+                            propertyNames.type(), propertyNames.properties(), propertyNames.ignored(), ignoresCase),
                     flatNames);
         }
 
@@ -176,7 +184,7 @@ final class FieldNames extends ValueDeserializerModifier {
                 json.nextToken();
                 fields.put(name, context.bufferAsCopyOfValue(json));
             }
-            check(fields.keySet(), Findings.of(context));
+            check(fields.keySet(), ReadReport.of(context));
             TokenBuffer checked = context.bufferForInputBuffering(json);
             checked.writeStartObject();
             fields.forEach((field, value) -> {
@@ -189,25 +197,25 @@ final class FieldNames extends ValueDeserializerModifier {
             }
         }
 
-        private void check(Set<String> fields, Findings findings) {
-            Spelling whole = spelling;
+        private void check(Set<String> fields, ReadReport report) {
+            PropertyNames whole = propertyNames;
             if (!flatNames.isEmpty()) {
-                whole = spelling.with(flatNames);
+                whole = propertyNames.with(flatNames);
                 // Jackson tells no handler about the unknown fields of such a record
-                whole.unknown(fields).forEach(findings::addUnknown);
+                whole.unknown(fields).forEach(report::addUnknown);
             }
-            String misspelling = whole.misspelling(fields);
-            if (misspelling != null) {
-                findings.addMisspelling(misspelling);
+            String namingMismatch = whole.namingMismatch(fields);
+            if (namingMismatch != null) {
+                report.addNamingMismatch(namingMismatch);
             }
-            for (Spelling.Property property : spelling.properties()) {
+            for (PropertyNames.Property property : propertyNames.properties()) {
                 // Jackson would take the last name. The first is the fresh one: a version writes its own fields first
                 List<String> names = fields.stream()
                         .filter(field -> field.equals(property.name())
                                 || property.aliases().contains(field))
                         .toList();
                 names.stream().skip(1).forEach(fields::remove);
-                property.aliases().forEach(alias -> findings.addAlias(alias, property.name()));
+                property.aliases().forEach(alias -> report.addAlias(alias, property.name()));
             }
         }
 

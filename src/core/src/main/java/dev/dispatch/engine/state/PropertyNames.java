@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ignored names of computed getters, and names that the application has told Jackson to skip
  */
-record Spelling(Class<?> type, List<Property> properties, Set<String> ignored, boolean ignoresCase) {
+record PropertyNames(Class<?> type, List<Property> properties, Set<String> ignored, boolean ignoresCase) {
     private static final Pattern SEPARATORS = Pattern.compile("[^\\p{L}\\p{N}]");
 
     record Property(String name, String javaName, List<String> aliases) {}
 
-    /** The name without case and separators. */
-    static String letters(String name) {
+    /** Removes what naming strategies change: case and separators. */
+    static String normalize(String name) {
         return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 
-    /** Also with properties of these names. */
-    Spelling with(Set<String> names) {
+    /** Returns a copy that also has properties of these names. */
+    PropertyNames with(Set<String> names) {
         List<Property> all = new ArrayList<>(properties);
         unknown(names).forEach(name -> all.add(new Property(name, name, List.of())));
-        return new Spelling(type, all, ignored, ignoresCase);
+        return new PropertyNames(type, all, ignored, ignoresCase);
     }
 
     List<String> unknown(Set<String> fields) {
@@ -41,7 +41,7 @@ record Spelling(Class<?> type, List<Property> properties, Set<String> ignored, b
 
     /** Returns the reason and the remedy if a missing property is among the fields under another spelling. */
     @Nullable
-    String misspelling(Set<String> fields) {
+    String namingMismatch(Set<String> fields) {
         List<String> unknown = unknown(fields);
         if (unknown.isEmpty()) {
             return null;
@@ -50,9 +50,10 @@ record Spelling(Class<?> type, List<Property> properties, Set<String> ignored, b
                 .filter(property -> fields.stream().noneMatch(field -> reads(property, field)))
                 .toList();
         for (String field : unknown) {
-            String normalized = letters(field);
+            String normalized = normalize(field);
             for (Property property : missing) {
-                if (normalized.equals(letters(property.name())) || normalized.equals(letters(property.javaName()))) {
+                if (normalized.equals(normalize(property.name()))
+                        || normalized.equals(normalize(property.javaName()))) {
                     return explain(field, property);
                 }
             }
