@@ -109,7 +109,7 @@ export function workerList(kindName, refresh) {
     updateRow(row, worker);
     $("input", row).ariaLabel = `Select ${worker.name}`;
     row.classList.toggle("failing", worker.failures > 0);
-    write($(".host", row), worker.center);
+    write($(".host", row), worker.instance);
     write($(".next", row), next.text, next.tone);
     $(".next", row).title = next.note ?? "";
     write($(".outcome strong", row), worker.failures ? `${number(worker.failures)}×` : "");

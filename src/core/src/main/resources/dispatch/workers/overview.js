@@ -22,24 +22,23 @@ export function showKinds(kinds) {
 }
 
 /** On each page: why this instance may not act, and which instances cannot use the store. */
-export function showWarnings({ centers, warning }) {
+export function showWarnings({ instances, warning }) {
   write($("#alone"), warning ?? "", "warning");
-  const outages = new Set(centers.map(({ store }) => store?.outage).filter(Boolean));
-  const names = (outage) => centers.filter(({ store }) => store?.outage === outage).map(({ city }) => city).join(", ");
+  const outages = new Set(instances.map(({ store }) => store?.outage).filter(Boolean));
+  const names = (outage) => instances.filter(({ store }) => store?.outage === outage).map(({ name }) => name).join(", ");
   write($("#store-away"), [...outages].map((outage) => `${names(outage)}: ${outage}`).join("\n"), "failure");
 }
 
-export function showInstances({ centers, others, store }, refresh) {
+export function showInstances({ instances, others, store }, refresh) {
   $("#instances").hidden = false;
   write($("#store"), store ? `Store: ${store}` : "No store: the workers end with the last instance.");
-  const all = [...centers, ...others].map((each) => ({ ...each, name: each.id ?? each.address }));
+  const all = [...instances, ...others].map((each) => ({ ...each, label: each.name ?? each.host, name: each.id ?? each.address }));
   reconcile($("#instances tbody"), all, (row, instance) => {
     const cell = (selector, text, tone, note) => {
       write($(selector, row).firstChild, text, tone);
       write($(selector, row).lastChild, note ?? "");
     };
-    const { id, host, address, city, self, state, share, version, dispatchVersion, mayAct, trouble } = instance;
-    const name = city ?? host;
+    const { id, host, address, label: name, self, state, share, version, dispatchVersion, mayAct, trouble } = instance;
     cell("th", name, null, [!name.startsWith(host) && host, address, self && "this instance"].filter(Boolean).join(" · "));
     cell(".condition", ...condition(instance));
     cell(".version", version ?? "–", null, dispatchVersion && `Dispatch ${dispatchVersion}`);
@@ -53,9 +52,9 @@ export function showInstances({ centers, others, store }, refresh) {
     const button = $("button", row);
     write(button, verb);
     button.ariaLabel = `${verb} ${name}`;
-    button.hidden = !id || state === "LEAVING" || (centers.length === 1 && verb === "Drain");
+    button.hidden = !id || state === "LEAVING" || (instances.length === 1 && verb === "Drain");
     // The second click of a double click could undo the first
-    button.onclick = ({ detail }) => detail > 1 ? undefined : post(`centers/${id}/${verb.toLowerCase()}`, {}).then(
+    button.onclick = ({ detail }) => detail > 1 ? undefined : post(`instances/${id}/${verb.toLowerCase()}`, {}).then(
       () => report(`${doing} ${name}.`, "success"),
       (problem) => report(problem.message, "failure"),
     ).finally(refresh);

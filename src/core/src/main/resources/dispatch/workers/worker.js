@@ -61,7 +61,7 @@ function showDetails(kind, worker) {
   write($("#next-turn"), next.note ? `${next.text} (${next.note})` : next.text, next.tone);
   write($("#last-outcome"), lastOutcome(worker), worker.lastOutcome && (worker.lastOutcome.succeeded ? "success" : "failure"));
   write($("#turns"), count(worker.turns, "turn"));
-  write($("#host"), worker.center ?? "");
+  write($("#host"), worker.instance ?? "");
   write($("#enlisted"), past(worker.enlistedAt));
 }
 

@@ -23,7 +23,7 @@ let latest = 0;
 
 async function load() {
   // First: without an active instance, the other calls fail
-  const instances = await get("centers", kindName ? WARNING_MILLIS : 0);
+  const instances = await get("instances", kindName ? WARNING_MILLIS : 0);
   showWarnings(instances);
   if (!kindName) showInstances(instances, refresh);
   const find = () => kinds?.find((each) => each.name === kindName);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A snapshot of a worker.
  *
- * @param center the name of the instance that owns the worker: its host and port, such as {@code shop-7d9f:5701}, unless {@code dispatch.city} is set
+ * @param center an alias of {@link #instance}
  * @param nextTurn null if none is due before somebody updates or runs the worker
  * @param lastFailure why the last attempt of the present turn failed; null if none has
  */
@@ -16,4 +16,10 @@ public record Status<S>(
         String center,
         @Nullable Instant nextTurn,
         boolean paused,
-        @Nullable String lastFailure) {}
+        @Nullable String lastFailure) {
+
+    /** The name of the instance that owns the worker: {@code dispatch.instance-name}, or else its host and port, such as {@code shop-7d9f:5701}. */
+    public String instance() {
+        return center;
+    }
+}

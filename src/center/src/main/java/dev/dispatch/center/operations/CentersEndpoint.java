@@ -33,7 +33,7 @@ record CentersEndpoint(Centers centers) {
             return new WebEndpointResponse<>(HttpStatus.NOT_FOUND.value());
         }
         try {
-            centers.instances().setDrained(center, action.equals("drain"));
+            centers.instances().control().setDrained(center, action.equals("drain"));
             return new WebEndpointResponse<>(HttpStatus.ACCEPTED.value());
         } catch (DrainRefusedException e) {
             return new WebEndpointResponse<>(
@@ -44,7 +44,7 @@ record CentersEndpoint(Centers centers) {
     /** Starts a graceful shutdown and does not wait for it. */
     @DeleteOperation
     WebEndpointResponse<Void> shutDown(@Selector UUID id) {
-        HttpStatus status = centers.instances().shutDown(id) ? HttpStatus.ACCEPTED : HttpStatus.NOT_FOUND;
+        HttpStatus status = centers.instances().control().shutDown(id) ? HttpStatus.ACCEPTED : HttpStatus.NOT_FOUND;
         return new WebEndpointResponse<>(status.value());
     }
 }

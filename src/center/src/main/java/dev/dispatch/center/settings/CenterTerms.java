@@ -2,16 +2,24 @@ package dev.dispatch.center.settings;
 
 import dev.dispatch.engine.settings.Terms;
 import java.util.Locale;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /** The engine's messages as users of a center know them: an instance is a center, and a setting is an environment variable. */
 public final class CenterTerms extends Terms {
     private static final Pattern SETTING = Pattern.compile("\\bdispatch(\\.[a-z][a-z-]*)+");
 
+    /** The settings that users of a center know by their aliases. */
+    private static final Map<String, String> ALIASES = Map.of(
+            "dispatch.instance-name",
+            "dispatch.city",
+            "dispatch.cluster.minimum-instances",
+            "dispatch.cluster.minimum-centers");
+
     @Override
     protected String translate(String template) {
         return SETTING.matcher(template)
-                .replaceAll(setting -> variable(setting.group()))
+                .replaceAll(setting -> variable(ALIASES.getOrDefault(setting.group(), setting.group())))
                 .replaceAll("\\b([Aa])n instance", "$1 center")
                 .replace("instance", "center");
     }

@@ -35,7 +35,7 @@ class CentersTests extends SharedClusterTest {
             assertThat(all).filteredOn(Center::self).extracting(Center::city).containsExactly(center.city());
             assertThat(all).extracting(Center::startedAt).allMatch(Instant.ofEpochMilli(cluster.now())::isAfter);
         });
-        assertThat(centers().instances().shutDown(UUID.randomUUID())).isFalse();
+        assertThat(centers().instances().control().shutDown(UUID.randomUUID())).isFalse();
     }
 
     @Test
@@ -119,6 +119,7 @@ class CentersTests extends SharedClusterTest {
 
         assertThat(centers()
                         .instances()
+                        .control()
                         .shutDown(centers.get(1).centers().self().id()))
                 .isTrue();
 
@@ -163,6 +164,7 @@ class CentersTests extends SharedClusterTest {
     private static boolean reserve(TestCenter center) {
         return center.centers()
                 .instances()
+                .control()
                 .reserveShutdown(center.centers().self().id());
     }
 }

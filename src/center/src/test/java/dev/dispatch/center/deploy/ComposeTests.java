@@ -24,6 +24,8 @@ class ComposeTests {
                 "DISPATCH_STORE_FILE"));
         // needs files in the container
         settings.remove("DISPATCH_CLUSTER_SSL_BUNDLE");
+        // centers use the aliases of these
+        settings.removeAll(List.of("DISPATCH_INSTANCE_NAME", "DISPATCH_CLUSTER_MINIMUM_INSTANCES"));
         // only for applications
         settings.removeAll(List.of("DISPATCH_STORE_DATA_SOURCE", "DISPATCH_STORE_INITIALIZE_SCHEMA"));
 

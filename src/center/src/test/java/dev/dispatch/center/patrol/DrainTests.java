@@ -82,6 +82,7 @@ class DrainTests {
         gotham.setDrained(metropolis, true);
         assertThat(gotham.centers()
                         .instances()
+                        .control()
                         .reserveShutdown(gotham.centers().self().id()))
                 .isTrue();
 
@@ -98,7 +99,7 @@ class DrainTests {
         gotham.heroes().enlist(300);
         var partitions = (InternalPartitionServiceImpl) Accessors.getPartitionService(gotham.hazelcast());
         partitions.pauseMigration();
-        gotham.centers().instances().setDrained(gotham.centers().all().get(0), true);
+        gotham.centers().instances().control().setDrained(gotham.centers().all().get(0), true);
         await().until(() -> !partitions
                 .getMigrationManager()
                 .getDataDisownRequestedMembers()
@@ -122,9 +123,13 @@ class DrainTests {
         TestCenter gotham = cluster.center("Gotham");
         List<Center> all = gotham.centers().all();
 
-        gotham.centers().instances().setDrained(all.get(1), true);
+        gotham.centers().instances().control().setDrained(all.get(1), true);
 
-        assertThatThrownBy(() -> cluster.center("Capitol").centers().instances().setDrained(all.get(2), true))
+        assertThatThrownBy(() -> cluster.center("Capitol")
+                        .centers()
+                        .instances()
+                        .control()
+                        .setDrained(all.get(2), true))
                 .as("also before the first drain is known")
                 .isInstanceOf(DrainRefusedException.class)
                 .hasMessage("Cannot drain Capitol: DISPATCH_CLUSTER_MINIMUM_CENTERS=2 centers must stay active."

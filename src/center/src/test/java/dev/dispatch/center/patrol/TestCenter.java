@@ -174,7 +174,7 @@ public final class TestCenter {
     /** Asks to drain or resume a center, and waits until this one sees that it is done. */
     public void setDrained(TestCenter center, boolean drained) {
         UUID id = center.centers().self().id();
-        centers().instances().setDrained(centers().find(id).orElseThrow(), drained);
+        centers().instances().control().setDrained(centers().find(id).orElseThrow(), drained);
         Instance.State state = drained ? Instance.State.DRAINED : Instance.State.ACTIVE;
         await().until(() ->
                 centers().find(id).filter(seen -> seen.state() == state).isPresent());

@@ -10,8 +10,8 @@ class CenterTermsTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         An instance waits for other instances              | A center waits for other centers
-        Set dispatch.cluster.minimum-centers=%d. Then stop | Set DISPATCH_CLUSTER_MINIMUM_CENTERS=%d. Then stop
-        dispatch.city %s is taken by an instance           | CITY_NAME %s is taken by a center
+        Set dispatch.cluster.minimum-instances=%d. Then stop | Set DISPATCH_CLUSTER_MINIMUM_CENTERS=%d. Then stop
+        dispatch.instance-name %s is taken by an instance           | CITY_NAME %s is taken by a center
         """)
     void engineSpeaksOfCentersAndVariables(String template, String message) {
         assertThat(Terms.of(template)).isEqualTo(message);

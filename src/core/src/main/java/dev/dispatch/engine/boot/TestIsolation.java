@@ -35,9 +35,10 @@ record TestIsolation(TestEnvironment test) {
                 "dispatch.cluster.tls",
                 false,
                 "dispatch.cluster.members",
-                "127.0.0.1",
-                "dispatch.cluster.minimum-centers",
-                1));
+                "127.0.0.1"));
+        settings.put(
+                "dispatch.cluster.minimum-instances",
+                test.isSetByTest("dispatch.cluster.minimum-centers") ? "${dispatch.cluster.minimum-centers}" : 1);
         if (test.dropsStore()) { // else the store knows the cluster by its name
             settings.put("dispatch.cluster.name", "test-" + UUID.randomUUID());
             settings.put("dispatch.store.url", "");

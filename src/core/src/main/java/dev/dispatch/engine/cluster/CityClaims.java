@@ -59,7 +59,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         while (true) {
             LocalInstance self = instance.apply(claim());
             Claim holder = tryRenew(self);
-            if (holder == null || properties.city() != null) {
+            if (holder == null || properties.instanceName() != null) {
                 requireFree(self.city(), holder);
                 return self;
             }
@@ -69,7 +69,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     /** Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is free. */
     String claim() {
         ProcessShutdown.requireNone();
-        String city = properties.city();
+        String city = properties.instanceName();
         if (isPostponed()) {
             return city != null ? city : defaultNames().findFirst().orElseThrow();
         }
@@ -84,8 +84,8 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         return defaultNames()
                 .filter(each -> claim(each) == null)
                 .findFirst()
-                .orElseThrow(() ->
-                        new StartRefusedException(Terms.of("All %d cities are taken; set dispatch.city to another name")
+                .orElseThrow(() -> new StartRefusedException(
+                        Terms.of("All %d cities are taken; set dispatch.instance-name to another name")
                                 .formatted(City.ALL.size())));
     }
 
@@ -149,7 +149,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
      */
     public void renew(LocalInstance self) {
         Claim holder = tryRenew(self);
-        while (holder != null && properties.city() == null && self.mayRename()) {
+        while (holder != null && properties.instanceName() == null && self.mayRename()) {
             self.rename(claim());
             holder = tryRenew(self);
         }
@@ -169,7 +169,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     private void requireFree(String city, @Nullable Claim holder) {
         if (holder != null) {
             throw new StartRefusedException(Terms.of(
-                            "dispatch.city %s is taken by the instance at %s; choose another, or leave it unset for the next free one")
+                            "dispatch.instance-name %s is taken by the instance at %s; choose another, or leave it unset for the next free one")
                     .formatted(
                             city,
                             member(holder)

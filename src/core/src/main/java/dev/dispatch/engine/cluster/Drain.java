@@ -129,7 +129,7 @@ public class Drain implements DisposableBean {
                 .filter(self -> self.state() == State.ACTIVE)
                 .ifPresent(self -> {
                     try {
-                        instances.setDrained(self, true);
+                        instances.control().setDrained(self, true);
                     } catch (DrainRefusedException e) {
                         log.debug("This instance keeps its workers for now", e);
                     }
@@ -252,7 +252,7 @@ public class Drain implements DisposableBean {
                     Terms.of("{} stops draining and stays active: no other instance is left to take its workers"),
                     self.city());
             requested = false;
-            instances.release(self.id());
+            instances.control().release(self.id());
             self.become(State.ACTIVE);
         } else if (MemberPromotion.demote(hazelcast) && (isIdle.getAsBoolean() || !requested)) {
             log.info("{} is drained; it takes no workers until it is resumed or restarted", self.city());
@@ -275,7 +275,7 @@ public class Drain implements DisposableBean {
         }
         // After the claim, which reads from all members. In a new cluster, a backup can else overtake the partition
         // table, and is lost for 5 s
-        instances.release(self.id());
+        instances.control().release(self.id());
         return true;
     }
 
@@ -309,7 +309,7 @@ public class Drain implements DisposableBean {
             if (heir.isEmpty() || heir.get().state() == State.ACTIVE) {
                 return;
             }
-            instances.setDrained(heir.get(), false);
+            instances.control().setDrained(heir.get(), false);
             LockSupport.parkNanos(STEP.toNanos());
         }
     }

@@ -30,7 +30,7 @@ class InstanceConfiguration {
             config.addMapConfig(new MapConfig(CityClaims.VERSIONS)
                     .setBackupCount(MAX_BACKUPS)
                     .setMergePolicyConfig(new MergePolicyConfig().setPolicy(DiscardMergePolicy.class.getName())));
-            config.addMapConfig(new MapConfig(Instances.SHUTDOWNS)
+            config.addMapConfig(new MapConfig(InstanceControl.SHUTDOWNS)
                     .setBackupCount(MAX_BACKUPS)
                     .setTimeToLiveSeconds((int) Instances.RETENTION.toSeconds()));
             // One thread, so that listeners do not run concurrently

@@ -3,20 +3,15 @@ package dev.dispatch.engine.cluster;
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.map.IMap;
 import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -26,43 +21,30 @@ import java.util.stream.Stream;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** The instances of the cluster. Each instance holds this data itself, so only reservations wait for another instance. */
+/**
+ * The instances of the cluster, as this instance sees them. Each instance keeps the statuses of all others, so no
+ * method waits for the network. Thread-safe.
+ */
 @Component
 public class Instances {
     /** How long the status of an instance outlives it. */
     public static final Duration RETENTION = Duration.ofMinutes(1);
 
-    /** Holds the ids of the members that are about to shut down or drain. */
-    static final String SHUTDOWNS = "shutdowns";
-
-    private static final int KEPT_PROCESSES = 1_000;
-
-    private final HazelcastInstance hazelcast;
     private final Cluster cluster;
     private final LocalInstance self;
     private final String host;
-    private final int minimum;
+    private final InstanceGate gate;
+    private final InstanceControl control;
+    private final MemberHistory history;
     private final InstantSource clock;
-    private final Announcements announcements;
-    /** The processes of members, by id, of the present and of those seen before. */
-    private final Map<UUID, String> processes = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<UUID, String> eldest) {
-            return size() > KEPT_PROCESSES;
-        }
-    };
 
     /** The latest status of each instance, by its id. */
     final Map<UUID, Instance> statuses = new ConcurrentHashMap<>();
 
-    /** The members that were seen, less those that have left gracefully or were replaced. */
-    private final Set<UUID> expected = new HashSet<>();
-
-    /** What each call and exchange needs to know of the members. */
-    private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long holders) {}
+    /** A cache of what each call and each exchange needs to know about the members. */
+    private record View(Set<Member> members, Set<UUID> ids, Set<UUID> processes, long dataMembers) {}
 
     private volatile View view = new View(Set.of(), Set.of(), Set.of(), 0);
-    private final InstanceGate gate;
 
     Instances(
             HazelcastInstance hazelcast,
@@ -70,23 +52,24 @@ public class Instances {
             DispatchProperties properties,
             InstantSource clusterClock,
             Announcements announcements) {
-        this.hazelcast = hazelcast;
+
         this.cluster = hazelcast.getCluster();
         this.self = self;
         this.host = HostName.of(cluster.getLocalMember());
-        this.minimum = properties.cluster().minimumCenters();
+        int minimum = properties.cluster().minimumInstances();
         this.clock = clusterClock;
-        this.announcements = announcements;
-        this.gate = new InstanceGate(minimum, () -> view().holders(), self::state);
+        this.history = new MemberHistory(cluster);
+        this.control = new InstanceControl(hazelcast, this, announcements, minimum);
+        this.gate = new InstanceGate(minimum, () -> view().dataMembers(), self::state);
     }
 
     /** Called for each status of an instance, also of this one. */
     @EventListener
-    void announced(Instance status) {
-        rememberProcesses();
+    void onStatus(Instance status) {
+        history.rememberProcesses();
         Instance known = statuses.get(status.id());
         if (known != null && known.state() == Instance.State.LEAVING && status.state() != Instance.State.LEAVING) {
-            return; // was overtaken
+            return; // an older status that arrived late
         }
         statuses.put(status.id(), status);
         if (known == null && !status.id().equals(self.id())) {
@@ -121,7 +104,7 @@ public class Instances {
                 present,
                 idsIn(Set.of(Instance.State.LEAVING)),
                 idsIn(Set.of(Instance.State.DRAINING, Instance.State.DRAINED)),
-                merged(present));
+                history.mergedIds(present));
     }
 
     private Set<UUID> idsIn(Set<Instance.State> states) {
@@ -131,42 +114,9 @@ public class Instances {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    private synchronized Set<UUID> merged(Set<UUID> present) {
-        rememberProcesses(); // after a merge, this instance has a new id that it has not announced yet
-        Set<String> running =
-                present.stream().map(processes::get).filter(Objects::nonNull).collect(Collectors.toSet());
-        return processes.entrySet().stream()
-                .filter(seen -> running.contains(seen.getValue()) && !present.contains(seen.getKey()))
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toUnmodifiableSet());
-    }
-
-    private synchronized void rememberProcesses() {
-        cluster.getMembers().forEach(member -> {
-            String process = member.getAttribute(MemberConfig.PROCESS);
-            if (process != null) {
-                processes.putIfAbsent(member.getUuid(), process);
-            }
-        });
-    }
-
-    /**
-     * Whether this instance has lost more instances than are left, as on the smaller side of a split. Knows only the members that were present at
-     * earlier calls.
-     */
-    public synchronized boolean isOutnumbered() {
-        MembershipView members = membershipView();
-        expected.removeIf(
-                id -> !members.present().contains(id) && members.leaving().contains(id));
-        for (UUID id : members.present()) {
-            if (expected.add(id)) {
-                expected.stream()
-                        .filter(old -> !members.present().contains(old))
-                        .findAny()
-                        .ifPresent(expected::remove);
-            }
-        }
-        return 2 * members.present().size() < expected.size();
+    /** Whether this instance has lost more instances than are left, as on the smaller side of a split. */
+    public boolean isOutnumbered() {
+        return history.isOutnumbered(this::membershipView);
     }
 
     /** The process of this instance. Unlike its id, it stays the same in a merge. */
@@ -204,7 +154,7 @@ public class Instances {
         return all().stream().filter(instance -> instance.id().equals(id)).findFirst();
     }
 
-    /** The city of an instance that is in the cluster, or was within the last minute. */
+    /** The name of an instance that is in the cluster, or was within the last minute. */
     public Optional<String> cityOf(UUID id) {
         return status(id).map(Instance::city);
     }
@@ -214,7 +164,7 @@ public class Instances {
         return host;
     }
 
-    /** The {@linkplain #host host} of the instance with this city; the city if no member has it. */
+    /** The {@linkplain #host host} of the instance with this name. Returns the name itself if no member has it. */
     public String hostOf(String city) {
         return cluster.getMembers().stream()
                 .filter(member -> cityOf(member.getUuid()).filter(city::equals).isPresent())
@@ -225,6 +175,10 @@ public class Instances {
 
     public LocalInstance self() {
         return self;
+    }
+
+    public InstanceControl control() {
+        return control;
     }
 
     public InstanceGate gate() {
@@ -241,18 +195,6 @@ public class Instances {
         return clock.millis();
     }
 
-    /** Whether there are enough instances to take turns and to accept commands. Drained ones do not count. */
-    public boolean areEnough() {
-        return view().holders() >= minimum;
-    }
-
-    /** Says what is wrong while there are not {@linkplain #areEnough enough} instances. */
-    public String shortage() {
-        return minimum == 1
-                ? Terms.of("All remaining instances are drained")
-                : Terms.of("Fewer than %d instances are active").formatted(minimum);
-    }
-
     /** The instances that take the workers of this one when it shuts down: the other active ones, or else a drained one, which resumes. */
     public List<Instance> heirs(UUID id) {
         List<Instance> staying = all().stream()
@@ -262,68 +204,6 @@ public class Instances {
                 .filter(instance -> instance.state() == Instance.State.ACTIVE)
                 .toList();
         return active.isEmpty() ? staying.stream().limit(1).toList() : active;
-    }
-
-    /**
-     * Reserves the shutdown of an instance for a minute, unless no other instance would be left to take its workers. So if the last two
-     * are to be shut down at the same time, at most one reservation succeeds. This call waits for another instance.
-     */
-    public boolean reserveShutdown(UUID id) {
-        return reserve(id, 1) || heirs(id).stream().anyMatch(heir -> heir.state() != Instance.State.ACTIVE);
-    }
-
-    private boolean reserve(UUID id, int remaining) {
-        if (active().count() < remaining) {
-            return false; // perhaps no instance is left to hold a reservation
-        }
-        IMap<UUID, Boolean> reservations = hazelcast.getMap(SHUTDOWNS);
-        Set<UUID> reserved = CityClaims.RETRY.invoke(() -> {
-            reservations.set(id, true); // before the check, so that one of two simultaneous calls sees the other
-            return reservations.keySet();
-        });
-        boolean granted =
-                active().filter(instance -> !reserved.contains(instance.id())).count() >= remaining;
-        if (!granted) {
-            release(id);
-        }
-        return granted;
-    }
-
-    /** Ends the reservation of an instance that stays active. */
-    void release(UUID id) {
-        CityClaims.RETRY.invoke(() -> hazelcast.getMap(SHUTDOWNS).delete(id));
-    }
-
-    /**
-     * Asks an instance, this one or another, to give its workers away or to take workers again. Idempotent, and does not wait for that instance.
-     *
-     * @throws DrainRefusedException if too few active instances would remain
-     */
-    public void setDrained(Instance instance, boolean drained) {
-        if (drained && instance.state() == Instance.State.ACTIVE && !reserve(instance.id(), minimum)) {
-            String reason = minimum == 1
-                    ? Terms.of("it is the last active instance")
-                    : Terms.of("dispatch.cluster.minimum-centers=%d instances must stay active")
-                            .formatted(minimum);
-            throw new DrainRefusedException(Terms.of("Cannot drain %s: %s. Start or resume another instance first.")
-                    .formatted(instance.city(), reason));
-        }
-        if (!drained && instance.state() == Instance.State.ACTIVE) {
-            release(instance.id()); // it may never begin the drain that was just requested
-        }
-        tell(instance.id(), new InstanceEvent.DrainRequested(drained));
-    }
-
-    /** Asks an instance, this one or another, to shut down gracefully, without waiting. Returns false if there is none. */
-    public boolean shutDown(UUID id) {
-        return tell(id, new InstanceEvent.ShutdownRequested());
-    }
-
-    private boolean tell(UUID id, InstanceEvent request) {
-        List<Member> member =
-                members().filter(each -> each.getUuid().equals(id)).toList();
-        announcements.publishAt(member, request);
-        return !member.isEmpty();
     }
 
     /** The latest status of a member that is in the cluster, or was within the last minute. */
@@ -336,16 +216,23 @@ public class Instances {
         return view().ids();
     }
 
-    private Stream<Instance> active() {
-        return all().stream().filter(instance -> instance.state() == Instance.State.ACTIVE);
-    }
-
-    /** A lite member is drained, or it is still starting and has no other status than active. */
-    private Stream<Member> members() {
+    /**
+     * The members that have joined. A lite member is left out until it announces that it is joining, drained or
+     * leaving.
+     */
+    Stream<Member> members() {
         return cluster.getMembers().stream()
                 .filter(member -> !member.isLiteMember()
                         || status(member.getUuid())
                                 .filter(status -> status.state() != Instance.State.ACTIVE)
                                 .isPresent());
+    }
+
+    public boolean areEnough() {
+        return gate.hasEnoughInstances();
+    }
+
+    public String shortage() {
+        return gate.shortage();
     }
 }

@@ -58,13 +58,14 @@ public record ConsoleRoutes(
         ActionsController actions = new ActionsController(kinds);
         InstancesController members = new InstancesController(instances, overview);
         String api = root + "/api/workers";
-        String centers = root + "/api/centers";
+
         String kind = api + "/{kind}";
         return RouterFunctions.route()
                 .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
                 .GET(root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
-                .GET(centers, members::list)
-                .POST(centers + "/{id}/{action:drain|resume}", members::steer)
+                .GET(root + "/api/instances", members::list)
+                .GET(root + "/api/centers", members::listAsCenters)
+                .POST(root + "/api/{collection:instances|centers}/{id}/{action:drain|resume}", members::drainOrResume)
                 .GET(root + "/api/kinds/{kind}", surveys::find)
                 .GET(root + "/api/outbox", new OutboxController(store)::list)
                 .GET(api, surveys::list)

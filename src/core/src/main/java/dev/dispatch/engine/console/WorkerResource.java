@@ -2,6 +2,7 @@ package dev.dispatch.engine.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 record WorkerResource(
         String name,
         @JsonRawValue String state,
-        @Nullable String center,
+        @Nullable String instance,
         Instant enlistedAt,
         @Nullable Instant nextTurnAt,
         @Nullable Instant runningSince,
@@ -32,11 +33,18 @@ record WorkerResource(
     /** {@code how} is null in a row of an earlier version. */
     record End(Instant at, @Nullable String how) {}
 
+    /** The released alias of {@code instance}. */
+    @JsonProperty
+    @Nullable
+    String center() {
+        return instance;
+    }
+
     static WorkerResource ofEnded(WorkerSnapshot worker) {
         return of(worker, null, null);
     }
 
-    static WorkerResource of(WorkerSnapshot worker, @Nullable String center, @Nullable String host) {
+    static WorkerResource of(WorkerSnapshot worker, @Nullable String instance, @Nullable String host) {
         WorkerEntry entry = WorkerEntry.of(worker);
         WorkerEntry.Attempt attempt = worker.lives() ? entry.attempt() : null;
         WorkerEntry.Failure failure = entry.failure();
@@ -47,7 +55,7 @@ record WorkerResource(
         return new WorkerResource(
                 worker.name(),
                 new String(entry.state(), UTF_8),
-                center,
+                instance,
                 Instant.ofEpochMilli(worker.enlistedAt()),
                 next == Roster.NEVER ? null : Instant.ofEpochMilli(next),
                 attempt == null ? null : Instant.ofEpochMilli(attempt.since()),

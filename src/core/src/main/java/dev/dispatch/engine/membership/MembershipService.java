@@ -223,7 +223,7 @@ public final class MembershipService implements Directory, MemberConfigCustomize
                 System::nanoTime,
                 beats::release);
         gate = started;
-        updater = new ListUpdater(heartbeat, started, member, settings.minimumCenters(), System::nanoTime);
+        updater = new ListUpdater(heartbeat, started, member, settings.minimumInstances(), System::nanoTime);
         member.onViewChange(steps::release);
         Questions.daemon("membership-gate", () -> repeat(steps, started::step)).start();
         return started;

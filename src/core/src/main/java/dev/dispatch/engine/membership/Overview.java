@@ -49,10 +49,10 @@ public final class Overview {
      * @param store where the workers are kept
      */
     public record View(
-            List<Insider> centers,
+            List<ClusterInstance> instances,
             @Nullable String warning,
             @Nullable String store,
-            List<Outsider> others) {}
+            List<OutsideInstance> others) {}
 
     /**
      * An instance of this cluster.
@@ -61,9 +61,9 @@ public final class Overview {
      * @param answers if false, the components after it are null
      * @param trouble why it may not act
      */
-    public record Insider(
+    public record ClusterInstance(
             UUID id,
-            String city,
+            String name,
             Instance.State state,
             boolean self,
             String host,
@@ -75,21 +75,21 @@ public final class Overview {
             boolean answers,
             @Nullable Boolean mayAct,
             @Nullable String trouble,
-            @Nullable Lag store) {}
+            @Nullable StoreLag store) {}
 
     /** An instance that has a row in the database, but is not in this cluster. Its address is null until it listens. */
-    public record Outsider(String host, @Nullable String address, Instant seenAt, boolean mayAct) {}
+    public record OutsideInstance(String host, @Nullable String address, Instant seenAt, boolean mayAct) {}
 
     /** A snapshot of a {@link StoreStatus}. */
-    public record Lag(
+    public record StoreLag(
             boolean safe,
             long unsaved,
             long lagMillis,
             int rejected,
             @Nullable String failure,
             @Nullable String outage) {
-        static Lag of(StoreStatus status) {
-            return new Lag(
+        static StoreLag of(StoreStatus status) {
+            return new StoreLag(
                     status.isSafe(),
                     status.unsaved(),
                     status.oldestUnsaved().toMillis(),
@@ -101,7 +101,7 @@ public final class Overview {
 
     /** What only an instance itself knows. */
     private record Answer(
-            @Nullable String trouble, @Nullable Lag store) {}
+            @Nullable String trouble, @Nullable StoreLag store) {}
 
     private final Cluster cluster;
     private final Set<Partition> partitions;
@@ -143,27 +143,27 @@ public final class Overview {
                 config,
                 List.of(
                         recordType("dispatch.overview-answer", Answer.class),
-                        recordType("dispatch.store-lag", Lag.class)));
+                        recordType("dispatch.store-lag", StoreLag.class)));
     }
 
     /** Asks all instances at once, and waits a second at most. */
     public View read() {
         Map<Member, CompletableFuture<Optional<Answer>>> answers = new LinkedHashMap<>();
         cluster.getMembers().forEach(member -> answers.put(member, ask(member)));
-        List<Insider> insiders = new ArrayList<>();
+        List<ClusterInstance> inCluster = new ArrayList<>();
         answers.forEach((member, answer) -> instances
                 .find(member.getUuid())
-                .ifPresent(instance -> insiders.add(insider(instance, member, answer.join()))));
+                .ifPresent(instance -> inCluster.add(describe(instance, member, answer.join()))));
         Permit permit = instances.gate().permit();
         return new View(
-                insiders,
+                inCluster,
                 warning(),
                 store.map(WorkerStore::place).orElse(null),
                 membership.stream()
                         .flatMap(own -> own.others()
                                 .filter(row -> !instances.processes().contains(row.process()))
                                 // Only one side may act, also before the database has recorded the loss of the other
-                                .map(row -> outsider(row, !permit.isGranted() && own.isListed(row.process()))))
+                                .map(row -> describe(row, !permit.isGranted() && own.isListed(row.process()))))
                         .toList());
     }
 
@@ -186,16 +186,16 @@ public final class Overview {
     private Answer answer() {
         return new Answer(
                 instances.gate().closedReason(),
-                store.map(WorkerStore::status).map(Lag::of).orElse(null));
+                store.map(WorkerStore::status).map(StoreLag::of).orElse(null));
     }
 
-    private Insider insider(Instance instance, Member member, Optional<Answer> answer) {
+    private ClusterInstance describe(Instance instance, Member member, Optional<Answer> answer) {
         String startedAt = member.getAttribute(MemberConfig.STARTED_AT);
         double owned = partitions.stream()
                 .map(Partition::getOwner)
                 .filter(member::equals)
                 .count();
-        return new Insider(
+        return new ClusterInstance(
                 instance.id(),
                 instance.city(),
                 instance.state(),
@@ -212,10 +212,10 @@ public final class Overview {
                 answer.map(Answer::store).orElse(null));
     }
 
-    private static Outsider outsider(InstanceRow row, boolean mayAct) {
+    private static OutsideInstance describe(InstanceRow row, boolean mayAct) {
         String host = row.identity().host();
         InetSocketAddress address = row.address();
-        return new Outsider(
+        return new OutsideInstance(
                 address == null ? host : HostName.of(host, address.getPort()),
                 address == null ? null : text(address),
                 Instant.ofEpochMilli(row.seenAt()),

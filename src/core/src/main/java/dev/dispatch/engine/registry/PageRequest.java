@@ -3,6 +3,7 @@ package dev.dispatch.engine.registry;
 import dev.dispatch.engine.roster.SortKeys;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerOrder;
+import dev.dispatch.engine.settings.Terms;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -42,11 +43,18 @@ public record PageRequest(String search, WorkerOrder order, boolean descending, 
                 sort.matches("[^,]*(,(asc|desc))?"),
                 "sort must be a field, optionally with asc or desc, such as name,asc");
         String field = sort.split(",", -1)[0];
-        List<String> fields = WorkerOrder.fields(keys);
-        Assert.isTrue(fields.contains(field), workers + " are sorted by one of " + fields + ", not by '" + field + "'");
+        // Rosters know this field by its released name, which stays an alias
+        String released = WorkerOrder.CENTER.field();
+        String instance = Terms.of("instance");
+        List<String> fields = WorkerOrder.fields(keys).stream()
+                .map(each -> each.equals(released) ? instance : each)
+                .toList();
+        Assert.isTrue(
+                fields.contains(field) || field.equals(released),
+                workers + " are sorted by one of " + fields + ", not by '" + field + "'");
         return new PageRequest(
                 parameters.getOrDefault("search", ""),
-                new WorkerOrder(field),
+                new WorkerOrder(field.equals(instance) ? released : field),
                 sort.endsWith(",desc"),
                 number(parameters, "page", DEFAULT.page),
                 number(parameters, "size", DEFAULT.size));

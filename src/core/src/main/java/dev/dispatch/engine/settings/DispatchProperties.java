@@ -11,12 +11,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The settings of the engine.
  *
- * @param city the name of this instance; by default its host and port, such as shop-7d9f:5701
+ * @param instanceName the name of this instance; by default its host and port, such as shop-7d9f:5701
+ * @param city an alias of instance-name, which wins if both are set
  * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that leads to the database
  * @param password must be the same for all instances of a cluster; empty is unset
  */
 @ConfigurationProperties("dispatch")
 public record DispatchProperties(
+        @Nullable String instanceName,
         @Nullable String city,
         String bindAddress,
         @Nullable String password,
@@ -29,14 +31,25 @@ public record DispatchProperties(
      * @throws InvalidSettingsException if a setting is beyond its limits
      */
     public DispatchProperties {
-        city = city == null || city.isBlank() ? null : city.strip();
+        city = stripped(city);
+        instanceName = stripped(instanceName);
+        // An error message names the setting that the user has written
+        String nameSetting = instanceName == null ? "city" : "instance-name";
+        String minimumSetting = cluster.minimumInstances() == cluster.minimumCenters()
+                ? "cluster.minimum-centers"
+                : "cluster.minimum-instances";
+        instanceName = instanceName == null ? city : instanceName;
         boolean choosesAddress = cluster.discovery() == Discovery.DATABASE && store.type() != StoreType.SQLITE;
         bindAddress = Objects.requireNonNullElse(bindAddress, choosesAddress ? "0.0.0.0" : "127.0.0.1");
         bindAddress = bindAddress.equals("localhost") ? "127.0.0.1" : bindAddress;
         password = unlessEmpty(password);
         Limits limits = new Limits();
-        limits.require(city == null || city.length() <= 64, "city", city, "size must be between 1 and 64");
-        limits.readable("city", city);
+        limits.require(
+                instanceName == null || instanceName.length() <= 64,
+                nameSetting,
+                instanceName,
+                "size must be between 1 and 64");
+        limits.readable(nameSetting, instanceName);
         limits.notBlank("bind-address", bindAddress);
         limits.matches(
                 "password", password, "\\P{Cc}{12,128}", "must have 12 to 128 characters, and no control characters");
@@ -47,7 +60,7 @@ public record DispatchProperties(
         cluster.members().forEach(member -> limits.notBlank("cluster.members", member));
         limits.range("cluster.port", cluster.port(), 1, Limits.MAX_PORT);
         limits.range("cluster.backups", cluster.backups(), 0, 6);
-        limits.range("cluster.minimum-centers", cluster.minimumCenters(), 1, 1_000);
+        limits.range(minimumSetting, cluster.minimumInstances(), 1, 1_000);
         limits.range(
                 "cluster.failure-detection", cluster.failureDetection(), 3, ChronoUnit.SECONDS, 60, ChronoUnit.SECONDS);
         limits.matches(
@@ -56,6 +69,10 @@ public record DispatchProperties(
                 "jdbc:postgresql:.+",
                 "must be a URL such as jdbc:postgresql://host:5432/database");
         limits.enforce();
+    }
+
+    private static @Nullable String stripped(@Nullable String value) {
+        return value == null || value.isBlank() ? null : value.strip();
     }
 
     private static @Nullable String unlessEmpty(@Nullable String value) {
@@ -89,7 +106,8 @@ public record DispatchProperties(
      * @param members for tcp, a list of host[:port]; for kubernetes, the DNS name of the headless service
      * @param port the first port to try for traffic between instances
      * @param backups how many backups each worker has, which is how many instances can be lost at once
-     * @param minimumCenters with fewer instances, no turns are taken and commands are refused
+     * @param minimumInstances with fewer instances, no turns are taken and changes are refused
+     * @param minimumCenters an alias of minimum-instances, which wins if both are set
      * @param failureDetection how long an instance may be silent until the others take over its workers, in whole seconds
      * @param tls whether instances encrypt their traffic and authenticate each other; by default beyond loopback, or with an SSL bundle
      * @param sslBundle the name of an SSL bundle for that; by default the key comes from the store, or else from the password
@@ -100,6 +118,7 @@ public record DispatchProperties(
             @DefaultValue({"127.0.0.1"}) List<String> members,
             @DefaultValue("" + Cluster.DEFAULT_PORT) int port,
             @DefaultValue("1") int backups,
+            Integer minimumInstances,
             @DefaultValue("1") int minimumCenters,
             @DefaultValue("5s") Duration failureDetection,
             @Nullable Boolean tls,
@@ -107,8 +126,9 @@ public record DispatchProperties(
 
         public static final int DEFAULT_PORT = 5701;
 
-        /** Hazelcast counts in seconds. */
         public Cluster {
+            minimumInstances = Objects.requireNonNullElse(minimumInstances, minimumCenters);
+            // Hazelcast counts in seconds
             failureDetection = failureDetection.truncatedTo(ChronoUnit.SECONDS);
             sslBundle = unlessEmpty(sslBundle);
         }
@@ -117,7 +137,7 @@ public record DispatchProperties(
     /**
      * Where workers are kept when the last instance stops, which must be the same for all instances of a cluster.
      *
-     * @param type the kind of store , unless there is a URL
+     * @param type the kind of store, unless there is a URL
      * @param file the file of SQLite; by default {@code data/<name of the cluster>.db}
      * @param url a PostgreSQL database
      * @param username of the database

@@ -131,24 +131,24 @@ class BadDaysTests {
         jobs.enlist("slow", "ignores interrupts");
         await().until(() -> BEGUN.contains("slow"));
         start();
-        Instances centers = instances.get(0).getBean(WorkerEngine.class).instances();
-        await().until(() -> centers.all().size() == 2);
+        Instances cluster = instances.get(0).getBean(WorkerEngine.class).instances();
+        await().until(() -> cluster.all().size() == 2);
 
-        centers.setDrained(centers.all().get(0), true);
+        cluster.control().setDrained(cluster.all().get(0), true);
 
         try {
             await().until(() -> IntStream.range(0, 100).allMatch(i -> {
                 jobs.enlist("quick " + i, "works");
                 return jobs.find("quick " + i)
                         .orElseThrow()
-                        .center()
-                        .equals(centers.all().get(1).city());
+                        .instance()
+                        .equals(cluster.all().get(1).city());
             }));
-            await().during(Duration.ofSeconds(2)).until(() -> centers.self().state() == Instance.State.DRAINING);
+            await().during(Duration.ofSeconds(2)).until(() -> cluster.self().state() == Instance.State.DRAINING);
         } finally {
             RELEASE.release();
         }
-        await().until(() -> centers.self().state() == Instance.State.DRAINED);
+        await().until(() -> cluster.self().state() == Instance.State.DRAINED);
         assertThat(jobs.find("slow").orElseThrow().state()).isEqualTo("done");
         assertThat(BEGUN).containsOnlyOnce("slow");
     }

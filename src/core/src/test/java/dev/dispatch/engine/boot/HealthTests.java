@@ -125,7 +125,7 @@ class HealthTests {
         try (var application = start(
                 "--dispatch.store.type=" + store,
                 "--dispatch.store.file=" + folder.resolve("workers.db"),
-                "--dispatch.cluster.minimum-centers=2",
+                "--dispatch.cluster.minimum-instances=2",
                 "--logging.level.dev.dispatch.worker=warn")) {
             String reason = "Fewer than 2 instances are active";
             await().until(() -> at(application, "/status").equals("AT_RISK"));
@@ -134,7 +134,9 @@ class HealthTests {
             Overview.View console =
                     application.getBean(WorkerEngine.class).overview().read();
             assertThat(console.warning()).isEqualTo(reason);
-            assertThat(console.centers()).extracting(Overview.Insider::trouble).containsExactly(reason);
+            assertThat(console.instances())
+                    .extracting(Overview.ClusterInstance::trouble)
+                    .containsExactly(reason);
             assertProbesPass(application);
 
             UnstartedApplication.engine(application)

@@ -8,11 +8,14 @@ import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.member.HostName;
+import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Tag("cluster")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InstancesApiTests {
-    private static final String CENTERS = "/dispatch/api/centers";
+    private static final String INSTANCES = "/dispatch/api/instances";
 
     private final Instant start = Instant.now().minusMillis(1);
     private final Path file;
@@ -47,7 +50,7 @@ class InstancesApiTests {
         Path build = Files.writeString(folder.resolve("build-info.properties"), "build.version=2.0");
         first = start(
                 "--dispatch.web.local=true",
-                "--dispatch.city=Gotham",
+                "--dispatch.instance-name=Gotham",
                 "--spring.application.version=1.0",
                 "--spring.info.build.location=" + build.toUri());
         second = start(
@@ -84,10 +87,10 @@ class InstancesApiTests {
         String host = HostName.local() + ":" + port;
 
         await().untilAsserted(() ->
-                assertThat(mvc.get().uri(CENTERS)).bodyJson().isLenientlyEqualTo("""
-                {"centers": [
-                  {"city": "Gotham", "self": true, "version": "1.0", "answers": true, "mayAct": true},
-                  {"city": "%1$s", "self": false, "state": "ACTIVE", "version": "2.0", "host": "%s", "address": "127.0.0.1:%s",
+                assertThat(mvc.get().uri(INSTANCES)).bodyJson().isLenientlyEqualTo("""
+                {"instances": [
+                  {"name": "Gotham", "self": true, "version": "1.0", "answers": true, "mayAct": true},
+                  {"name": "%1$s", "self": false, "state": "ACTIVE", "version": "2.0", "host": "%s", "address": "127.0.0.1:%s",
                    "answers": true, "mayAct": true, "trouble": null,
                    "store": {"safe": true, "unsaved": 0, "lagMillis": 0, "rejected": 0, "failure": null, "outage": null}}],
                  "warning": null, "others": []}""".formatted(host, port)));
@@ -95,7 +98,7 @@ class InstancesApiTests {
                 .map(JsonNode::doubleValue)
                 .containsExactlyInAnyOrder(26.0 / 53, 27.0 / 53));
         assertThat(get().get("store").stringValue()).isEqualTo(file.toString());
-        assertThat(Instant.parse(get().at("/centers/1/startedAt").stringValue()))
+        assertThat(Instant.parse(get().at("/instances/1/startedAt").stringValue()))
                 .isBetween(start, Instant.now());
         Instances own = first.getBean(WorkerEngine.class).instances();
         assertThat(own.hostOf(other.self().city())).isEqualTo(other.host()).isEqualTo(host);
@@ -104,7 +107,7 @@ class InstancesApiTests {
 
     @Test
     void instanceThatDoesNotAnswerIsStillListed() {
-        await().until(() -> get().at("/centers/1/answers").asBoolean(false));
+        await().until(() -> get().at("/instances/1/answers").asBoolean(false));
         NodeEngine member = Hazelcast.getAllHazelcastInstances().stream()
                 .map(Accessors::getNodeEngineImpl)
                 .filter(each ->
@@ -112,11 +115,11 @@ class InstancesApiTests {
                 .findAny()
                 .orElseThrow();
         Semaphore thaw = new Semaphore(0);
-        member.getExecutionService().execute("overview", thaw::acquireUninterruptibly);
+        member.getExecutionService().execute("instance-queries", thaw::acquireUninterruptibly);
 
         try {
-            assertThat(mvc.get().uri(CENTERS)).bodyJson().isLenientlyEqualTo("""
-                    {"centers": [{"city": "Gotham", "answers": true},
+            assertThat(mvc.get().uri(INSTANCES)).bodyJson().isLenientlyEqualTo("""
+                    {"instances": [{"name": "Gotham", "answers": true},
                                  {"version": "2.0", "answers": false, "mayAct": null, "store": null}]}""");
         } finally {
             thaw.release();
@@ -126,21 +129,40 @@ class InstancesApiTests {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void drainAndResumeAreLoggedWithTheUser(CapturedOutput output) {
-        await().until(() -> "ACTIVE".equals(get().at("/centers/1/state").asString("")));
-        String instance = CENTERS + "/" + other.self().id();
+        await().until(() -> "ACTIVE".equals(get().at("/instances/1/state").asString("")));
+        String instance = INSTANCES + "/" + other.self().id();
 
         assertThat(mvc.post().uri(instance + "/drain").principal(() -> "ada")).hasStatus(202);
         await().untilAsserted(
-                        () -> assertThat(mvc.get().uri(CENTERS)).bodyJson().isLenientlyEqualTo("""
-        {"centers": [{"share": 1.0}, {"state": "DRAINED", "share": 0.0, "answers": true}]}"""));
+                        () -> assertThat(mvc.get().uri(INSTANCES)).bodyJson().isLenientlyEqualTo("""
+        {"instances": [{"share": 1.0}, {"state": "DRAINED", "share": 0.0, "answers": true}]}"""));
         assertThat(mvc.post().uri(instance + "/resume").principal(() -> "bob")).hasStatus(202);
 
         assertThat(output)
                 .contains("ada (127.0.0.1) drained " + other.host(), "bob (127.0.0.1) resumed " + other.host());
     }
 
+    @Test
+    void workersAreSortedByInstanceUnderBothNames() {
+        Workers<DeviceApplication.Device> devices = DeviceApplication.workers(first, "devices");
+        IntStream.range(0, 20)
+                .forEach(number -> devices.enlist("D" + number, new DeviceApplication.Device("10.0.0.1", 0)));
+
+        for (String field : List.of("instance", "center")) {
+            await().untilAsserted(() -> assertThat(
+                            get("/dispatch/api/workers/devices?sort=" + field).findValuesAsString(field))
+                    .hasSize(20)
+                    .containsOnly("Gotham", other.host())
+                    .isSorted());
+        }
+    }
+
     private JsonNode get() {
+        return get(INSTANCES);
+    }
+
+    private JsonNode get(String path) {
         return JsonMapper.shared()
-                .readTree(mvc.get().uri(CENTERS).exchange().getResponse().getContentAsByteArray());
+                .readTree(mvc.get().uri(path).exchange().getResponse().getContentAsByteArray());
     }
 }

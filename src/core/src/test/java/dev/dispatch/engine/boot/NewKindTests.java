@@ -222,7 +222,7 @@ class NewKindTests {
     @Test
     void oldInstancesSaveTheLastChangesOfANewOneThatCrashes() {
         ConfigurableApplicationContext old = startOld(STORE);
-        startOld(STORE, "--dispatch.city=second");
+        startOld(STORE, "--dispatch.instance-name=second");
         ConfigurableApplicationContext next = startNew(mails -> mails.enlist(MAILS), STORE);
         await().until(() -> !sent.isEmpty()
                 && StartAndStopTests.member(next).getPartitionService().isClusterSafe());
@@ -258,21 +258,21 @@ class NewKindTests {
 
     /** Waits until the new instance has taken the turns of its half, and returns the workers of the old one. */
     private List<String> awaitShare(ConfigurableApplicationContext next) {
-        await().until(() -> next.getBean(WorkerEngine.class).overview().read().centers().stream()
+        await().until(() -> next.getBean(WorkerEngine.class).overview().read().instances().stream()
                                 .filter(instance -> instance.share() > 0.49)
                                 .count()
                         == 2
                 && StartAndStopTests.member(next).getPartitionService().isClusterSafe());
         await().until(() ->
-                mails(next).stream().allMatch(mail -> mail.center().equals("old") || sent.contains(mail.name())));
+                mails(next).stream().allMatch(mail -> mail.instance().equals("old") || sent.contains(mail.name())));
         return mails(next).stream()
-                .filter(mail -> mail.center().equals("old"))
+                .filter(mail -> mail.instance().equals("old"))
                 .map(Status::name)
                 .toList();
     }
 
     private ConfigurableApplicationContext startOld(String... settings) {
-        return start(DeviceApplication.builder(port).properties("dispatch.city=old"), settings);
+        return start(DeviceApplication.builder(port).properties("dispatch.instance-name=old"), settings);
     }
 
     private ConfigurableApplicationContext startNew(Consumer<Workers<String>> runner, String... settings) {

@@ -109,7 +109,7 @@ class ObservedTurnsTests {
                     .addSpanProcessor(SimpleSpanProcessor.create(exporter))
                     .build();
             return new OtelTracer(
-                    provider.get(settings.getRequiredProperty("dispatch.city")),
+                    provider.get(settings.getRequiredProperty("dispatch.instance-name")),
                     new OtelCurrentTraceContext(),
                     event -> {});
         }
@@ -164,7 +164,7 @@ class ObservedTurnsTests {
                 .registerShutdownHook(false)
                 .properties(
                         "spring.config.name=none",
-                        "dispatch.city=" + city,
+                        "dispatch.instance-name=" + city,
                         "dispatch.cluster.name=observed-" + port,
                         "dispatch.cluster.port=" + port,
                         "dispatch.workers.mails.retry-after=1h")

@@ -187,7 +187,7 @@ class OperatorApiTests {
         JsonNode attempt = ada.at("/attempts/0");
         assertThat(attempt.get("outcome").stringValue()).isEqualTo("failed");
         assertThat(attempt.get("message").stringValue()).contains("Could not send Ada", "refused");
-        assertThat(get(API + "/centers").get("centers").findValuesAsString("host"))
+        assertThat(get(API + "/instances").get("instances").findValuesAsString("host"))
                 .contains(attempt.get("host").stringValue(), ada.get("host").stringValue());
         assertThat(attempt.get("traceUrl").stringValue()).matches("https://traces.example.com/[0-9a-f]{32}");
     }

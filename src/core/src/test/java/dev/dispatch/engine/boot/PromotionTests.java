@@ -52,7 +52,7 @@ class PromotionTests {
 
         TestInstance(String city) {
             TestPropertyValues.of(
-                            "dispatch.city=" + city,
+                            "dispatch.instance-name=" + city,
                             "dispatch.store.type=none",
                             "dispatch.cluster.discovery=database",
                             "dispatch.bind-address=127.0.0.1",
@@ -167,14 +167,14 @@ class PromotionTests {
     void drainedInstanceStaysDrainedAfterAResetAndResumesOnlyWithItsPermit() {
         TestInstance active = new TestInstance("Gotham").grant();
         TestInstance drained = new TestInstance("Metropolis").grant();
-        active.instances().setDrained(active.awaitState(drained, State.ACTIVE), true);
+        active.instances().control().setDrained(active.awaitState(drained, State.ACTIVE), true);
         active.awaitState(drained, State.DRAINED);
 
         drained.rejoin(active);
         drained.grant().assertStaysLite();
 
         drained.permit = Permit.PENDING;
-        active.instances().setDrained(active.awaitState(drained, State.DRAINED), false);
+        active.instances().control().setDrained(active.awaitState(drained, State.DRAINED), false);
         drained.assertStaysLite();
 
         drained.grant();

@@ -174,7 +174,8 @@ class StartAndStopTests {
                             assertThat(jobs(instance).enlist("New", "")).isTrue();
                             int before = TURNS.size();
                             await().until(() -> TURNS.size() > before + 400);
-                            assertThat(jobs.stream().map(Status::center)).containsOnly(nameAt(port), nameAt(port + 1));
+                            assertThat(jobs.stream().map(Status::instance))
+                                    .containsOnly(nameAt(port), nameAt(port + 1));
                             throw new IllegalStateException("The runner fails");
                         },
                         OFTEN,
@@ -194,7 +195,7 @@ class StartAndStopTests {
         start(
                 instance -> {
                     await().until(() ->
-                            jobs(old).stream().anyMatch(job -> job.center().equals(nameAt(port + 1)))
+                            jobs(old).stream().anyMatch(job -> job.instance().equals(nameAt(port + 1)))
                                     && member(old).getPartitionService().isClusterSafe());
                     member(old).getLifecycleService().terminate();
                     assertThat(jobs(instance).stream()).hasSize(100);
@@ -214,7 +215,7 @@ class StartAndStopTests {
         start(
                 instance -> {
                     await().until(() -> old.getBean(WorkerEngine.class).instances().all().stream()
-                            .anyMatch(center -> center.state() == Instance.State.JOINING));
+                            .anyMatch(each -> each.state() == Instance.State.JOINING));
                     old.close();
                     assertThat(jobs(instance).stream()).hasSize(100);
                 },
@@ -228,7 +229,7 @@ class StartAndStopTests {
         CompletableFuture<Void> stop = stopDuringAReport(old);
 
         ConfigurableApplicationContext heir = start("--instance=new");
-        await().until(() -> jobs(heir).stream().allMatch(job -> job.center().equals(nameAt(port + 1))));
+        await().until(() -> jobs(heir).stream().allMatch(job -> job.instance().equals(nameAt(port + 1))));
         jobs(heir).stream().forEach(job -> jobs(heir).run(job.name()));
         await().until(() -> TURNS.stream().filter("new"::equals).count() == 100);
         assertThat(stop).isNotDone();
@@ -308,7 +309,7 @@ class StartAndStopTests {
 
     @Test
     void stopDoesNotWaitForATurnWhoseResultTooFewInstancesWouldRefuse() {
-        String[] settings = {PATIENT, "--dispatch.cluster.minimum-centers=2"};
+        String[] settings = {PATIENT, "--dispatch.cluster.minimum-instances=2"};
         List<ConfigurableApplicationContext> both = List.of(start(settings), start(settings));
         reports(both.get(0)).enlist("Report", 0);
         await().until(() -> !REPORTING.isEmpty());

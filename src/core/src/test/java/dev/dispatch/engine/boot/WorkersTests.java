@@ -142,7 +142,7 @@ class WorkersTests {
         Workers<Counter> second = start();
         awaitTurns(second, 5);
         await().untilAsserted(() ->
-                assertThat(second.stream().map(Status::center).distinct()).hasSize(2));
+                assertThat(second.stream().map(Status::instance).distinct()).hasSize(2));
 
         assertThat(OVERLAPS).isEmpty();
         crash(instances.get(0));

@@ -98,6 +98,7 @@ class WorkersWebTests {
                 .containsExactlyInAnyOrder(
                         "name",
                         "state",
+                        "instance",
                         "center",
                         "enlistedAt",
                         "nextTurnAt",
@@ -169,7 +170,7 @@ class WorkersWebTests {
             GET    | /devices?page=-1            | 400 | page must be 0 to 42949671, not -1
             GET    | /devices?size=501           | 400 | size must be 1 to 500, not 501
             GET    | /devices?sort=name,up       | 400 | sort must be a field, optionally with asc or desc
-            GET    | /devices?sort=colour        | 400 | Workers are sorted by one of [name, center
+            GET    | /devices?sort=colour        | 400 | Workers are sorted by one of [name, instance
             GET    | /devices?serach=a           | 400 | Unknown parameter 'serach'; allowed: page, search, size, sort
             GET    | /devices?size=1&size=2      | 400 | Parameter 'size' must be given only once
             GET    | /devices/                   | 400 | Required parameter 'name' is not present
@@ -215,10 +216,11 @@ class WorkersWebTests {
 
     @Test
     void lastActiveOrUnknownInstanceIsNotDrained() {
-        String self = "/dispatch/api/centers/" + engine.instances().self().id();
+        String self = "/dispatch/api/instances/" + engine.instances().self().id();
 
         assertProblem(call("POST", self + "/drain"), 409, "it is the last active instance");
-        assertProblem(call("POST", "/dispatch/api/centers/" + new UUID(0, 0) + "/drain"), 404, "There is no instance");
+        assertProblem(
+                call("POST", "/dispatch/api/instances/" + new UUID(0, 0) + "/drain"), 404, "There is no instance");
     }
 
     @Test

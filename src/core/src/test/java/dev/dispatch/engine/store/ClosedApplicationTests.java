@@ -114,7 +114,7 @@ class ClosedApplicationTests {
             assertThat(console.get().uri("/dispatch/api/workers/items?status=ended"))
                     .hasStatusOk();
             assertThat(console.get().uri("/dispatch/api/workers")).hasStatusOk();
-            assertThat(console.get().uri("/dispatch/api/centers")).hasStatusOk();
+            assertThat(console.get().uri("/dispatch/api/instances")).hasStatusOk();
             assertThat(FreePorts.isFree(port)).isFalse();
         }
     }

@@ -83,7 +83,7 @@ record ClusterApiController(
     @ResponseStatus(HttpStatus.ACCEPTED)
     void shutDown(@PathVariable UUID id) {
         Center center = centers.find(id)
-                .filter(found -> centers.instances().shutDown(id))
+                .filter(found -> centers.instances().control().shutDown(id))
                 .orElseThrow(() -> noCenter(id));
         audit.add(Action.CENTER_SHUT_DOWN, center.city());
     }
@@ -101,7 +101,7 @@ record ClusterApiController(
     void drainCenter(@PathVariable UUID id) {
         Center center = centers.find(id).orElseThrow(() -> noCenter(id));
         try {
-            centers.instances().setDrained(center, true);
+            centers.instances().control().setDrained(center, true);
         } catch (DrainRefusedException e) {
             throw new ResponseStatusException(HttpStatus.CONFLICT, e.getMessage(), e);
         }
@@ -113,7 +113,7 @@ record ClusterApiController(
     @ResponseStatus(HttpStatus.ACCEPTED)
     void resumeCenter(@PathVariable UUID id) {
         Center center = centers.find(id).orElseThrow(() -> noCenter(id));
-        centers.instances().setDrained(center, false);
+        centers.instances().control().setDrained(center, false);
         audit.add(Action.CENTER_RESUMED, center.city());
     }
 

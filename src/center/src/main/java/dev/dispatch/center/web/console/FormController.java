@@ -85,7 +85,7 @@ record FormController(
         boolean drain = action.equals("drain");
         return redirect(
                 () -> {
-                    centers.instances().setDrained(center, drain);
+                    centers.instances().control().setDrained(center, drain);
                     audit.add(drain ? Action.CENTER_DRAINED : Action.CENTER_RESUMED, center.city());
                     return new FlashMessage(drain ? FormResult.DRAINING : FormResult.RESUMING, center.city());
                 },
@@ -100,8 +100,8 @@ record FormController(
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, ""));
         }
         // the page may not know yet that somebody else has just shut the other one down
-        boolean last =
-                center.state() != Instance.State.DRAINED && !centers.instances().reserveShutdown(id);
+        boolean last = center.state() != Instance.State.DRAINED
+                && !centers.instances().control().reserveShutdown(id);
         if (last && !city.strip().equals(center.city())) {
             return redirect(new FlashMessage(FormResult.CITY_NOT_CONFIRMED, center.city()));
         }
@@ -110,10 +110,10 @@ record FormController(
             // first, while this center knows the others
             Object answer = leave(accepted);
             audit.add(Action.CENTER_SHUT_DOWN, center.city());
-            centers.instances().shutDown(id);
+            centers.instances().control().shutDown(id);
             return answer;
         }
-        if (!centers.instances().shutDown(id)) {
+        if (!centers.instances().control().shutDown(id)) {
             return redirect(new FlashMessage(FormResult.NO_SUCH_CENTER, center.city()));
         }
         audit.add(Action.CENTER_SHUT_DOWN, center.city());
