@@ -90,7 +90,6 @@ final class SimulatedInstance {
         loop = new TurnLoop<>(
                 kind,
                 client,
-                watch,
                 store,
                 clock,
                 thread -> spawn(world.random.nextInt(3), thread),
