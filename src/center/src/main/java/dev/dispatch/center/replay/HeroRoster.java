@@ -6,6 +6,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
 import dev.dispatch.engine.roster.Tombstone;
+import dev.dispatch.engine.roster.Tombstones;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -26,7 +27,7 @@ public final class HeroRoster extends Roster {
     }
 
     private HeroRoster(HeroColumns heroes) {
-        super(heroes);
+        super(heroes, Tombstones.named());
         this.heroes = heroes;
     }
 
@@ -52,13 +53,15 @@ public final class HeroRoster extends Roster {
     }
 
     @Override
-    protected Roster empty() {
-        return new HeroRoster(heroes.type);
+    protected Roster mergedWith(Roster other) {
+        HeroRoster merged = new HeroRoster(heroes.type);
+        merged.mergeSides(this, other);
+        return merged;
     }
 
     /** Enlists heroes whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
     public int enlist(UUID command, List<String> names, long now, Kind<?> kind) {
-        return enlist(command, names, now, kind::newcomer);
+        return enlistAbsent(command, names, now, kind::newcomer);
     }
 
     /** Takes all turns that are due at {@code until}, and then moves all deadlines by {@code shiftMillis}. */

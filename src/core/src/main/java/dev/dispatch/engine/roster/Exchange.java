@@ -44,7 +44,12 @@ public record Exchange(
         this(here, process, host, request, firstToken, results, running, epoch, false);
     }
 
-    /** The same from a former home. */
+    /** The time of this exchange, in epoch milliseconds. */
+    long now() {
+        return here.since().toEpochMilli();
+    }
+
+    /** This exchange without its request, for a roster that has moved to another process. */
     public Exchange fromElsewhere() {
         return new Exchange(here, process, host, null, firstToken, results, running, epoch, isStopping);
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a command ran on both sides of a split brain, the higher answer is kept: the command has taken effect.
  */
-final class ProcessedCommands extends PackedTable {
+public final class ProcessedCommands extends PackedTable {
     static final long RETENTION_MILLIS = 120_000;
 
     private static final Layout LAYOUT =
@@ -23,8 +23,8 @@ final class ProcessedCommands extends PackedTable {
         super(LAYOUT);
     }
 
-    @Nullable
-    Integer answerTo(UUID command, long now) {
+    /** The answer that a command got before; null if the command is new. */
+    public @Nullable Integer answerTo(UUID command, long now) {
         Row answer = find(command.getMostSignificantBits(), command.getLeastSignificantBits());
         return answer == null || answer.at() < now - RETENTION_MILLIS ? null : (int) answer.value();
     }
@@ -36,7 +36,7 @@ final class ProcessedCommands extends PackedTable {
     }
 
     /** Records an answer, and returns it. */
-    int record(UUID command, int value, long now) {
+    public int record(UUID command, int value, long now) {
         put(row(command, now, value));
         expire(now);
         return value;

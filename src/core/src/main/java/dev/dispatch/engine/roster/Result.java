@@ -71,8 +71,11 @@ public record Result(
         return outcome == Outcome.FAILED || outcome == Outcome.OUT_OF_MEMORY;
     }
 
-    /** The line of the attempt that has this result. */
-    History line(WorkerEntry.Attempt attempt) {
+    boolean belongsTo(WorkerEntry.@Nullable Attempt attempt) {
+        return attempt != null && attempt.token() == token;
+    }
+
+    History historyLine(WorkerEntry.Attempt attempt) {
         History.Outcome ended = switch (outcome) {
             case COMPLETED -> History.Outcome.COMPLETED;
             case FINISHED -> History.Outcome.FINISHED;

@@ -5,13 +5,9 @@ import dev.dispatch.engine.table.NameIndex;
 import dev.dispatch.engine.table.PackedTable;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +24,8 @@ public abstract class Roster {
 
     private final WorkerColumns workers;
     private final PlacementHistory placements = new PlacementHistory();
-    private final Map<Tombstone.Cause, Tombstones> tombstones = new EnumMap<>(Tombstone.Cause.class);
-    final ProcessedCommands processed = new ProcessedCommands();
+    private final Tombstones tombstones;
+    private final ProcessedCommands processed = new ProcessedCommands();
 
     /** Only centers with a store have it. An application has a {@link SaveLog}. */
     private @Nullable ChangeLog changes;
@@ -86,26 +82,14 @@ public abstract class Roster {
         }
     }
 
-    /** A roster whose tombstones have names and turns. */
-    protected Roster(WorkerColumns workers) {
-        this(workers, Tombstones.Named::new);
-    }
-
-    Roster(WorkerColumns workers, Function<Tombstone.Cause, Tombstones> newTombstones) {
+    protected Roster(WorkerColumns workers, Tombstones tombstones) {
         this.workers = workers;
-        for (Tombstone.Cause cause : Tombstone.Cause.values()) {
-            tombstones.put(cause, newTombstones.apply(cause));
-        }
+        this.tombstones = tombstones;
     }
 
-    /** A roster of the same class, without workers and without a store. */
-    protected abstract Roster empty();
-
-    /** Adds what only the subclass has of one side of a merge. */
-    protected void addMerged(Roster side) {}
-
-    /** Called before a command removes a worker. */
-    protected void beforeTermination(int slot, long now) {}
+    public final ProcessedCommands processedCommands() {
+        return processed;
+    }
 
     public int size() {
         return workers.size();
@@ -125,18 +109,17 @@ public abstract class Roster {
         if (worker.lives()) {
             workers.add(worker, epoch());
         } else {
-            bury(worker);
+            addTombstone(worker);
         }
     }
 
-    void bury(WorkerSnapshot ended) {
-        Tombstone.Cause cause = Objects.requireNonNullElse(ended.cause(), Tombstone.Cause.TERMINATED);
-        tombstones(cause).put(ended.name(), new Tombstone(cause, ended.endedAt(), ended.enlistedAt(), ended.turns()));
+    protected void addTombstone(WorkerSnapshot ended) {
+        tombstones.add(ended);
     }
 
     /** The changes that are not saved in the store yet, at most {@code limit} of them; none without a store. */
     public UnsavedChanges unsaved(int limit) {
-        return changes == null ? UnsavedChanges.NONE : changes.first(limit, this::saved);
+        return changes == null ? UnsavedChanges.NONE : changes.first(limit, this::findAsStored);
     }
 
     /** The position after the last change; 0 without a store. */
@@ -170,12 +153,13 @@ public abstract class Roster {
 
     /** All living workers as the store keeps them. */
     public List<WorkerSnapshot> living() {
-        return IntStream.range(0, workers.size()).mapToObj(workers::saved).toList();
+        return IntStream.range(0, workers.size()).mapToObj(workers::asStored).toList();
     }
 
-    final @Nullable WorkerSnapshot saved(String name) {
+    /** A living worker as the store keeps it; null if there is none. */
+    public final @Nullable WorkerSnapshot findAsStored(String name) {
         int slot = workers.find(name);
-        return slot == NameIndex.ABSENT ? null : workers.saved(slot);
+        return slot == NameIndex.ABSENT ? null : workers.asStored(slot);
     }
 
     /** How often the roster has moved. */
@@ -208,46 +192,30 @@ public abstract class Roster {
         if (worker != null) {
             return new WorkerLookup(worker, null, placements.of(worker));
         }
-        Tombstone tombstone = tombstone(name);
+        Tombstone tombstone = tombstones.find(name);
         return tombstone == null ? WorkerLookup.UNKNOWN : new WorkerLookup(null, tombstone, placements.of(tombstone));
     }
 
-    private @Nullable Tombstone tombstone(String name) {
-        Tombstone latest = null;
-        for (Tombstones each : tombstones.values()) {
-            Tombstone found = each.find(name);
-            if (found != null) {
-                latest = latest == null ? found : Tombstone.later(latest, found);
-            }
-        }
-        return latest;
-    }
-
-    /** The heap for tombstones and the answers to commands. */
-    long rememberedBytes() {
-        return processed.bytes()
-                + tombstones.values().stream().mapToLong(Tombstones::bytes).sum();
-    }
-
-    private Tombstones tombstones(Tombstone.Cause cause) {
-        return Objects.requireNonNull(tombstones.get(cause));
+    /** Estimates the heap for the tombstones and the processed commands. */
+    public final long bookkeepingBytes() {
+        return processed.bytes() + tombstones.bytes();
     }
 
     /** Enlists workers whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
-    protected final int enlist(
+    public final int enlistAbsent(
             UUID command, Collection<String> names, long now, BiFunction<String, Long, WorkerSnapshot> newcomer) {
         Integer answer = processed.answerTo(command, now);
         if (answer != null) {
             return answer;
         }
-        expireTombstones(now);
+        tombstones.expire(now);
         int enlisted = 0;
         for (String name : names) {
             if (workers.find(name) == NameIndex.ABSENT) {
                 // after the last namesake, whose tombstone would otherwise apply to the new worker
-                long at = Math.max(now, 1 + lastGone(name));
+                long at = Math.max(now, 1 + tombstones.lastEnlistedAt(name));
                 workers.add(newcomer.apply(name, at), epoch());
-                listChange(name, null);
+                recordEnlistment(name);
                 enlisted++;
             }
         }
@@ -275,37 +243,47 @@ public abstract class Roster {
         }
         List<Integer> slots = selection.slots(workers);
         for (int slot : slots) {
-            beforeTermination(slot, now);
-            end(slot, Tombstone.Cause.TERMINATED, Math.max(now, workers.enlistedAt[slot]));
+            terminateSlot(slot, now);
         }
         // afterwards, because an empty roster may get no other command that would drop what is over the limit
-        expireTombstones(now);
+        tombstones.expire(now);
         return processed.record(command, slots.size(), now);
     }
 
-    /** Removes a worker, whose slot the last one gets, and keeps its tombstone. */
+    protected void terminateSlot(int slot, long now) {
+        end(slot, Tombstone.Cause.TERMINATED, Math.max(now, workers.enlistedAt[slot]));
+    }
+
+    /** Replaces a worker by its tombstone. The worker of the last slot moves into the free one. */
     public final void end(int slot, Tombstone.Cause cause, long at) {
-        WorkerSnapshot ended = workers.saved(slot).ended(cause, at);
-        listChange(ended.name(), ended);
-        bury(ended);
+        WorkerSnapshot ended = workers.asStored(slot).ended(cause, at);
+        recordEnd(ended);
+        addTombstone(ended);
         workers.remove(slot);
     }
 
-    /** Notes for the store that a worker has enlisted or ended; {@code ended} is null if it lives. */
-    void listChange(String name, @Nullable WorkerSnapshot ended) {
+    /** Records a new worker for the store. */
+    protected void recordEnlistment(String name) {
         if (changes != null) {
-            changes.add(name, ended, workers.size());
+            changes.add(name, null, size());
+        }
+    }
+
+    /** Records the end of a worker for the store, just before the worker is removed. */
+    protected void recordEnd(WorkerSnapshot ended) {
+        if (changes != null) {
+            changes.add(ended.name(), ended, size());
         }
     }
 
     /** Drops tombstones and answers whose time is over. */
-    protected final void expire(long now) {
-        expireTombstones(now);
+    public final void expire(long now) {
+        tombstones.expire(now);
         processed.expire(now);
     }
 
     /** See {@link PlacementHistory#moveTo}. */
-    protected final @Nullable Placement moveTo(Placement here, @Nullable MembershipView members) {
+    public final @Nullable Placement moveTo(Placement here, @Nullable MembershipView members) {
         return placements.moveTo(here, members);
     }
 
@@ -314,15 +292,11 @@ public abstract class Roster {
      * {@link #NEVER} if there are none.
      */
     public long nextDueAt() {
-        long next = workers.size() > 0 ? NEVER : nextExpiry();
+        long next = workers.size() > 0 ? NEVER : Math.min(tombstones.nextExpiry(), processed.lastExpiry());
         for (int slot = 0; slot < workers.size(); slot++) {
             next = Math.min(next, workers.nextTurnAt[slot]);
         }
         return next;
-    }
-
-    private long nextExpiry() {
-        return tombstones.values().stream().mapToLong(Tombstones::lastExpiry).reduce(processed.lastExpiry(), Math::min);
     }
 
     /** The first workers of a query. */
@@ -342,30 +316,26 @@ public abstract class Roster {
      *
      * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order.
      */
-    @SuppressWarnings("unchecked") // as empty() says
+    @SuppressWarnings("unchecked") // mergedWith keeps the class
     public static <R extends Roster> R merge(R a, R b) {
         return (R) a.mergedWith(b);
     }
 
-    /** Returns a new roster. */
-    protected Roster mergedWith(Roster other) {
-        Roster merged = empty();
-        merged.addBoth(this, other);
-        return merged;
-    }
+    /** Returns a new roster of the same class, filled by {@link #mergeSides}. */
+    protected abstract Roster mergedWith(Roster other);
 
     /** False while the store has yet to confirm the load. Commands and queries then have no answer. */
     public boolean isLoaded() {
         return true;
     }
 
-    private void addBoth(Roster a, Roster b) {
+    /** Fills this empty roster from the two sides of a split; see {@link #merge}. */
+    protected final void mergeSides(Roster a, Roster b) {
         PlacementHistory latest = PlacementHistory.latest(a.placements, b.placements);
         placements.load(latest.epoch(), latest.all());
         for (Roster side : List.of(a, b)) {
-            tombstones.forEach((cause, each) -> each.addAll(side.tombstones(cause)));
+            tombstones.addAll(side.tombstones);
             processed.addAll(side.processed.rows().stream());
-            addMerged(side);
         }
         changes = ChangeLog.merge(a.changes, b.changes);
         addLiving(a);
@@ -375,7 +345,7 @@ public abstract class Roster {
     private void addLiving(Roster side) {
         for (int from = 0; from < side.workers.size(); from++) {
             String name = side.workers.name[from];
-            boolean gone = side.workers.enlistedAt[from] <= lastGone(name);
+            boolean gone = side.workers.enlistedAt[from] <= tombstones.lastEnlistedAt(name);
             int slot = workers.find(name);
             if (!gone && slot == NameIndex.ABSENT) {
                 workers.add(side.workers, from);
@@ -383,16 +353,6 @@ public abstract class Roster {
                 workers.merge(slot, side.workers, from);
             }
         }
-    }
-
-    /** When the last worker of this name that is gone had enlisted, or {@link Long#MIN_VALUE}. */
-    private long lastGone(String name) {
-        Tombstone last = tombstone(name);
-        return last == null ? Long.MIN_VALUE : last.enlistedAt();
-    }
-
-    private void expireTombstones(long now) {
-        tombstones.values().forEach(each -> each.expire(now));
     }
 
     private WorkerSnapshot snapshot(int slot) {
@@ -418,7 +378,7 @@ public abstract class Roster {
     }
 
     protected final TombstoneColumns tombstoneColumns(Tombstone.Cause cause) {
-        return tombstones(cause).columns();
+        return tombstones.columns(cause);
     }
 
     /** Fills a new roster from a snapshot, whose arrays become part of the roster. */
@@ -431,6 +391,6 @@ public abstract class Roster {
     }
 
     protected final void load(Tombstone.Cause cause, TombstoneColumns columns) {
-        tombstones(cause).load(columns);
+        tombstones.load(cause, columns);
     }
 }

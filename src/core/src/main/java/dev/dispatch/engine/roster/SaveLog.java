@@ -4,11 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,8 +83,6 @@ public final class SaveLog {
             List<Receipt> receipts,
             long[] receiptNumbers) {}
 
-    private record Caller(UUID process, long ticket, long number, Supplier<Predicate<String>> names) {}
-
     private final long load;
     private Mark mark;
     private Mark stored;
@@ -102,14 +98,12 @@ public final class SaveLog {
     /** Checkpoints are full until the store has a mark of this number. */
     private long fullFrom;
 
-    private Map<String, Change> unsaved = new LinkedHashMap<>();
-    private final Map<String, Change> rejected = new LinkedHashMap<>();
+    private final UnsavedWorkers unsaved = new UnsavedWorkers();
 
     /** The rows of the outbox that are applied but not deleted yet, each with the number of its change. */
     private final Map<Receipt, Long> receipts = new LinkedHashMap<>();
 
-    /** Not replicated: a caller repeats its call at a new owner, so its answer and its acknowledgment come from the same copy. */
-    private final List<Caller> callers = new ArrayList<>();
+    private final WaitingCallers callers = new WaitingCallers();
 
     /** The log of a roster that is read from the store at a mark. {@code load} is random, so no other copy passes through the next marks. */
     SaveLog(Mark stored, long load) {
@@ -127,8 +121,7 @@ public final class SaveLog {
         comparedIn = copy.comparedIn();
         required = copy.required();
         fullFrom = copy.fullFrom();
-        copy.unsaved().forEach(change -> unsaved.put(change.name(), change));
-        copy.rejected().forEach(change -> rejected.put(change.name(), change));
+        unsaved.restore(copy);
         for (int i = 0; i < copy.receiptNumbers().length; i++) {
             receipts.put(copy.receipts().get(i), copy.receiptNumbers()[i]);
         }
@@ -143,8 +136,8 @@ public final class SaveLog {
                 comparedIn,
                 required,
                 fullFrom,
-                List.copyOf(unsaved.values()),
-                List.copyOf(rejected.values()),
+                List.copyOf(unsaved.queued()),
+                List.copyOf(unsaved.rejected()),
                 List.copyOf(receipts.keySet()),
                 receipts.values().stream().mapToLong(Long::longValue).toArray());
     }
@@ -171,8 +164,8 @@ public final class SaveLog {
                 mark.number(),
                 comparedIn,
                 needsSave(),
-                unsaved.size() + (isFull() ? workers : 0),
-                rejected.size());
+                unsaved.queued().size() + (isFull() ? workers : 0),
+                unsaved.rejected().size());
     }
 
     private boolean needsSave() {
@@ -200,42 +193,37 @@ public final class SaveLog {
         fullFrom = mark.number();
     }
 
-    /** Has a worker saved; {@code ended} is null if it lives. */
-    void list(String name, @Nullable WorkerSnapshot ended, boolean isAwaited) {
+    /** Queues a worker for the next save; {@code ended} is null if the worker lives. */
+    void queue(String name, @Nullable WorkerSnapshot ended, boolean isAwaited) {
         advance(name.hashCode());
         required = mark.number();
-        Change before = unsaved.get(name);
-        long awaitedBefore = before == null ? 0 : before.awaited();
-        unsaved.put(name, new Change(name, required, isAwaited ? required : awaitedBefore, ended, ""));
-        rejected.remove(name);
+        unsaved.queue(name, required, ended, isAwaited);
     }
 
     /** Bounds the memory of a roster with so many living workers, such as in a long outage. */
     void trim(int workers) {
-        if (unsaved.size() + rejected.size() > workers + MAX_ENDS) {
-            unsaved = new LinkedHashMap<>();
-            rejected.values().removeIf(change -> change.ended() != null);
+        if (unsaved.queued().size() + unsaved.rejected().size() > workers + MAX_ENDS) {
+            unsaved.clearForFullSave();
             requireFullSave();
         }
     }
 
     /** Whether the store may lack a listed change of a worker. */
     boolean isUnsaved(String name) {
-        return isFull() || unsaved.containsKey(name) || rejected.containsKey(name);
+        return isFull() || unsaved.contains(name);
     }
 
     /** Whether a caller waits until the store has the state of a worker. */
     boolean isAwaited(String name) {
-        Change change = unsaved.get(name);
-        return change != null && change.awaited() > stored.number();
+        return unsaved.lastAwaited(name) > stored.number();
     }
 
-    boolean has(Receipt row) {
+    boolean hasReceipt(Receipt row) {
         return receipts.containsKey(row);
     }
 
     /** Has a row of the outbox deleted by the next save. */
-    void add(Receipt row) {
+    void addReceipt(Receipt row) {
         advance(row.id());
         required = mark.number();
         receipts.put(row, required);
@@ -243,32 +231,22 @@ public final class SaveLog {
 
     /** Has the next checkpoints acknowledge a call for these names, which has just run. Only the owner calls this method. */
     public void acknowledge(UUID process, long ticket, Supplier<Predicate<String>> names) {
-        callers.add(new Caller(process, ticket, mark.number(), names));
+        callers.add(process, ticket, mark.number(), names);
     }
 
     /** Leaves workers out of checkpoints until they change or are {@linkplain #retryRejected retried}. */
     public void reject(List<Rejection> rejections) {
         for (Rejection rejection : rejections) {
-            Change change = unsaved.containsKey(rejection.name())
-                    ? unsaved.remove(rejection.name())
-                    : rejected.get(rejection.name());
             advance(rejection.name().hashCode());
-            rejected.put(
-                    rejection.name(),
-                    new Change(
-                            rejection.name(),
-                            mark.number(),
-                            0,
-                            change == null ? null : change.ended(),
-                            rejection.reason()));
+            unsaved.reject(rejection, mark.number());
         }
     }
 
     /** Lists the workers again that were rejected first, because somebody may have mended the store. */
     public void retryRejected(Roster roster) {
-        for (Change change : rejected.values().stream().limit(MAX_RETRIED).toList()) {
-            list(change.name(), change.ended(), false);
-            if (rowOf(change.name(), roster) == null) {
+        for (Change change : unsaved.rejected().stream().limit(MAX_RETRIED).toList()) {
+            queue(change.name(), change.ended(), false);
+            if (unsaved.row(change.name(), roster) == null) {
                 requireFullSave(); // the store has refused to end a row that only it has
             }
         }
@@ -289,39 +267,16 @@ public final class SaveLog {
             return null;
         }
         recordCheckpoint();
-        Stream<String> names = isFull()
-                ? Stream.concat(roster.names().stream(), unsaved.keySet().stream())
-                        .distinct()
-                : unsaved.keySet().stream();
-        List<WorkerSnapshot> workers = names.filter(name -> !rejected.containsKey(name))
-                .map(name -> rowOf(name, roster))
-                .filter(Objects::nonNull)
-                .toList();
+        List<String> skipped =
+                isFull() ? unsaved.rejected().stream().map(Change::name).toList() : List.of();
         return new Checkpoint(
                 stored,
                 mark,
-                workers,
+                unsaved.rows(roster, isFull()),
                 isFull(),
-                isFull() ? List.copyOf(rejected.keySet()) : List.of(),
+                skipped,
                 List.copyOf(receipts.keySet()),
-                callers.stream().map(this::acknowledgment).toList());
-    }
-
-    private @Nullable WorkerSnapshot rowOf(String name, Roster roster) {
-        Change change = unsaved.get(name);
-        return change != null && change.ended() != null ? change.ended() : roster.saved(name);
-    }
-
-    private Acknowledgment acknowledgment(Caller caller) {
-        String rejection = rejected.isEmpty()
-                ? ""
-                : rejected.keySet().stream()
-                        .filter(caller.names().get())
-                        .findFirst()
-                        .map(rejected::get)
-                        .map(change -> "%s (%s)".formatted(change.name(), change.rejection()))
-                        .orElse("");
-        return new Acknowledgment(caller.process(), caller.ticket(), rejection);
+                callers.acknowledgments(unsaved.rejected()));
     }
 
     /** See {@link WorkerRoster#compare}. */
@@ -353,10 +308,7 @@ public final class SaveLog {
         stored = saved;
         checkpoints.removeIf(checkpoint -> checkpoint.number() <= saved.number());
         receipts.values().removeIf(number -> number <= saved.number());
-        callers.removeIf(caller -> caller.number() < saved.number());
-        unsaved.values().removeIf(change -> change.number() <= saved.number());
-        if (unsaved.isEmpty()) {
-            unsaved = new LinkedHashMap<>(); // a map keeps its capacity
-        }
+        callers.removeSaved(saved.number());
+        unsaved.removeSaved(saved.number());
     }
 }

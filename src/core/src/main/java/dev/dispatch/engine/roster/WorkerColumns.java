@@ -40,7 +40,7 @@ public abstract class WorkerColumns {
     /** Frees what a slot held that is no longer used. */
     protected void clearState(int slot) {}
 
-    boolean matches(int slot, WorkerQuery.Filter filter) {
+    protected boolean matches(int slot, WorkerQuery.Filter filter) {
         throw new UnsupportedOperationException("Only the workers of applications have filters");
     }
 
@@ -53,12 +53,13 @@ public abstract class WorkerColumns {
         return size;
     }
 
-    int find(String worker) {
+    /** The slot of a worker, or {@link NameIndex#ABSENT}. */
+    public final int find(String worker) {
         return index.find(worker, name);
     }
 
     /** Adds a worker whose name is not present yet. */
-    void add(WorkerSnapshot worker, int epoch) {
+    public final void add(WorkerSnapshot worker, int epoch) {
         int slot = add(worker.name(), worker.enlistedAt());
         turns[slot] = worker.turns();
         enlistedInEpoch[slot] = epoch;
@@ -98,7 +99,7 @@ public abstract class WorkerColumns {
     }
 
     /** The worker of a slot, as a store keeps it. */
-    WorkerSnapshot saved(int slot) {
+    public final WorkerSnapshot asStored(int slot) {
         return snapshot(slot, enlistedInEpoch[slot], 0);
     }
 

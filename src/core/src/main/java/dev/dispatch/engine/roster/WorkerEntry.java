@@ -12,19 +12,30 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a roster keeps of a worker of an application, besides its name and deadline. An attempt of a turn runs in one process, and the
- * roster commits its result. Partition threads never decode the state. Times are in epoch milliseconds.
+ * The fields of a worker of an application. Its name, its deadline and its number of turns are in {@link WorkerColumns}.
+ * {@link WorkerLifecycle} makes all changes. Times are in epoch milliseconds.
  *
- * @param state as the application encodes it
- * @param version raised by each change; the higher one wins a merge
- * @param lastDueAt the deadline of the last turn that was committed; {@link #NO_TURN} before the first
- * @param tookMillis the duration of the last attempt that has ended
- * @param losses how many processes in a row were lost during an attempt
- * @param failure the last one; null if no attempt has ever failed
- * @param attempt the one that runs; null if none does
- * @param schedule see {@link Deadline}, as for {@code plannedAt}
- * @param edit the checksum of all states that callers have set instead of another one; 0 before the first. Part of the id of a turn
- * @param history null before the end of the first attempt
+ * <p>To add a field to a worker:
+ *
+ * <ol>
+ *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@link EntryBuilder}. Replicas then get it, which changes the
+ *       protocol between instances.
+ *   <li>Give it a place in {@link PackedEntries}. {@code WorkerEntryTests} fails until these two steps are complete.
+ *   <li>Set it in the transitions of {@link WorkerLifecycle}.
+ *   <li>If it must survive a restart, add it to {@link #fingerprint}, and add a column to {@code store.WorkerColumn}.
+ * </ol>
+ *
+ * @param state as the application encodes it; a roster never decodes it
+ * @param version see {@link VersionClock}
+ * @param lastDueAt the deadline of the last committed turn; {@link #NO_TURN} before the first
+ * @param tookMillis the duration of the last attempt that had a result
+ * @param losses how many attempts in a row have ended in a crash; see {@link CrashSuspicion}
+ * @param failure the last failure; null if no attempt has ever failed
+ * @param attempt the running attempt; null if there is none
+ * @param schedule see {@link Deadline#schedule}
+ * @param plannedAt see {@link Deadline#plannedAt}
+ * @param edit a checksum that changes whenever a call replaces the state; 0 at first. It is part of the id of a turn
+ * @param history null until the first attempt has ended
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by content
 public record WorkerEntry(
@@ -45,13 +56,8 @@ public record WorkerEntry(
         @Nullable History history) {
     public static final long NO_TURN = Long.MIN_VALUE;
 
-    /** The attempt after so many losses is the last one until somebody resumes the worker. */
-    private static final int SUSPICIOUS_LOSSES = 2;
-
-    /** Lost processes can start again meanwhile. */
-    private static final long HOLD_AFTER_LOSSES_MILLIS = 10_000;
-
-    static final Comparator<WorkerEntry> ORDER = Comparator.comparingLong(WorkerEntry::version)
+    /** The greater entry wins a merge. The version decides, and the other fields break ties in the same way on all replicas. */
+    static final Comparator<WorkerEntry> MERGE_ORDER = Comparator.comparingLong(WorkerEntry::version)
             .thenComparingLong(entry -> entry.attempt == null ? 0 : entry.attempt.token())
             .thenComparing(WorkerEntry::state, Arrays::compare)
             .thenComparing(WorkerEntry::paused)
@@ -91,15 +97,35 @@ public record WorkerEntry(
         public Failure {
             cause = cause != 0 ? cause : FailureGroup.cause(0, message, "");
         }
+
+        /** Counts the running attempt of a worker as one more failure of its turn. */
+        static Failure ofRunningAttempt(WorkerEntry entry, String message, long cause, long now) {
+            Failure last = entry.failure();
+            long dueAt = entry.turnDueAt(entry.runningAttempt().dueAt());
+            if (last == null || !entry.isFailing()) {
+                return new Failure(1, dueAt, now, now, message, cause);
+            }
+            int attempts = (int) Math.min(Integer.MAX_VALUE, last.attempts + 1L);
+            return new Failure(attempts, dueAt, last.since, now, message, cause);
+        }
+
+        /** Resets the count of attempts, and so the backoff. The rest stays visible as the worker's last failure. */
+        static @Nullable Failure resolved(@Nullable Failure last) {
+            return last == null || last.attempts == 0
+                    ? last
+                    : new Failure(0, last.dueAt, last.since, last.at, last.message, last.cause);
+        }
     }
 
     /**
      * A running attempt.
      *
-     * @param token unique; only its result is committed
-     * @param process where it runs, as is {@code host}
-     * @param since when the process got it
-     * @param trace see {@link Result#ofNew}; null after the first turn
+     * @param token a fencing token: the roster accepts only a result with this token
+     * @param turnKey a hash of the numbers that make up the id of the turn
+     * @param process the process that runs the attempt
+     * @param dueAt the deadline of this attempt
+     * @param since when the roster handed it out
+     * @param trace see {@link NewWorker#trace}; null after the first turn
      */
     public record Attempt(
             long token,
@@ -168,7 +194,7 @@ public record WorkerEntry(
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof WorkerEntry entry
-                && ORDER.compare(this, entry) == 0
+                && MERGE_ORDER.compare(this, entry) == 0
                 && Objects.equals(attempt, entry.attempt);
     }
 
@@ -185,7 +211,7 @@ public record WorkerEntry(
     /** Differs between two entries of a worker that the store would tell apart. Equal in all processes. */
     long fingerprint() {
         return Mark.mix(
-                Mark.mix(Mark.mix(version, checksum(state)), lastDueAt), 2L * failedAttempts() + (paused ? 1 : 0));
+                Mark.mix(Mark.mix(version, checksumWith(state)), lastDueAt), 2L * failedAttempts() + (paused ? 1 : 0));
     }
 
     /** How many attempts of the present turn have failed. */
@@ -204,7 +230,7 @@ public record WorkerEntry(
 
     /** Whether its turn may be the reason that processes have ended. A process runs one such turn at a time. */
     public boolean isSuspect() {
-        return losses >= SUSPICIOUS_LOSSES;
+        return losses >= CrashSuspicion.CRASHES_OF_A_SUSPECT;
     }
 
     /** The deadline of the present turn; {@code dueAt} is that of its next or running attempt. */
@@ -222,172 +248,16 @@ public record WorkerEntry(
         return Math.max(dueAt, version);
     }
 
-    /** Begins an attempt, so all holds have expired. With null, forgets an attempt that has no result. */
-    WorkerEntry running(@Nullable Attempt next) {
-        return with(version, tookMillis, next == null ? holds : Holds.NONE, runs, paused, losses, failure, next);
+    /** Must only be called while the worker is running. */
+    Attempt runningAttempt() {
+        return Objects.requireNonNull(attempt);
     }
 
-    WorkerEntry held(Holds next) {
-        return with(version, tookMillis, next, runs, paused, losses, failure, attempt);
-    }
-
-    /** The process has ended during the attempt, perhaps because of it. */
-    WorkerEntry lost(Attempt ended, long now, long nextVersion) {
-        int lost = losses + 1;
-        Holds nextHolds = lost == SUSPICIOUS_LOSSES ? holds.forRestart(now + HOLD_AFTER_LOSSES_MILLIS) : holds;
-        Failure cause = isSuspect()
-                ? failure(
-                        ended,
-                        now,
-                        "Paused, as an instance ended or ran out of memory during this turn, %d times in a row"
-                                .formatted(lost),
-                        0)
-                : failure;
-        return with(nextVersion, tookMillis, nextHolds, runs, paused || isSuspect(), lost, cause, null);
-    }
-
-    WorkerEntry committed(byte[] nextState, Deadline next, Attempt ended, int took, long nextVersion) {
-        return new WorkerEntry(
-                nextState,
-                nextVersion,
-                turnDueAt(ended.dueAt()),
-                took,
-                holds,
-                ManualRuns.NONE,
-                paused,
-                0,
-                past(),
-                null,
-                next.schedule(),
-                next.plannedAt(),
-                edit,
-                history);
-    }
-
-    WorkerEntry failed(Result result, Attempt ended, long now, long nextVersion) {
-        return with(
-                nextVersion,
-                result.tookMillis(),
-                holds,
-                runs.retriesAtOnce() ? runs.withEarlyRetry() : runs,
-                paused,
-                0,
-                failure(ended, now, result.failure(), result.cause()),
-                null);
-    }
-
-    WorkerEntry updated(byte[] nextState, boolean isEqual, Deadline next, long now, long nextVersion) {
-        int nextEdit = isEqual || Arrays.equals(state, nextState) ? edit : checksum(nextState);
-        return new WorkerEntry(
-                nextState,
-                nextVersion,
-                lastDueAt,
-                tookMillis,
-                holds.forUpdate(0),
-                runs.afterUpdate(next.at() <= now),
-                paused,
-                losses,
-                past(),
-                null,
-                next.schedule(),
-                next.plannedAt(),
-                nextEdit,
-                history);
-    }
-
-    private int checksum(byte[] nextState) {
+    /** Chains a state to the checksum in {@link #edit}. */
+    int checksumWith(byte[] nextState) {
         CRC32C checksum = new CRC32C();
         checksum.update(ByteBuffer.allocate(Integer.BYTES).putInt(edit).array());
         checksum.update(nextState);
         return (int) checksum.getValue();
-    }
-
-    /** Keeps the version, so that any other change wins in a merge. */
-    WorkerEntry rescheduled(Deadline next) {
-        return new WorkerEntry(
-                state,
-                version,
-                lastDueAt,
-                tookMillis,
-                holds,
-                runs,
-                paused,
-                losses,
-                failure,
-                attempt,
-                next.schedule(),
-                next.plannedAt(),
-                edit,
-                history);
-    }
-
-    /** After a call of {@code run}; {@code isEarly} says that the worker was not due yet. */
-    WorkerEntry afterRun(boolean isEarly, long nextVersion) {
-        ManualRuns betweenAttempts = isEarly && isFailing() ? runs.withEarlyRetry() : runs;
-        ManualRuns next = attempt == null ? betweenAttempts : runs.duringAttempt();
-        return with(nextVersion, tookMillis, holds, next, paused, losses, failure, attempt);
-    }
-
-    /** Only the end of a pause resets the count of losses. */
-    WorkerEntry withPaused(boolean isPaused, long nextVersion) {
-        return paused && !isPaused
-                ? with(nextVersion, tookMillis, holds.forRestart(0), runs, false, 0, failure, attempt)
-                : with(nextVersion, tookMillis, holds, runs, isPaused, losses, failure, attempt);
-    }
-
-    WorkerEntry withHistory(@Nullable History attempts) {
-        return new WorkerEntry(
-                state,
-                version,
-                lastDueAt,
-                tookMillis,
-                holds,
-                runs,
-                paused,
-                losses,
-                failure,
-                attempt,
-                schedule,
-                plannedAt,
-                edit,
-                attempts);
-    }
-
-    /** An entry with the same state and schedule. */
-    private WorkerEntry with(
-            long nextVersion,
-            int took,
-            Holds nextHolds,
-            ManualRuns nextRuns,
-            boolean isPaused,
-            int lost,
-            @Nullable Failure last,
-            @Nullable Attempt running) {
-        return new WorkerEntry(
-                state,
-                nextVersion,
-                lastDueAt,
-                took,
-                nextHolds,
-                nextRuns,
-                isPaused,
-                lost,
-                last,
-                running,
-                schedule,
-                plannedAt,
-                edit,
-                history);
-    }
-
-    private Failure failure(Attempt ended, long now, String message, long cause) {
-        long since = failure != null && isFailing() ? failure.since() : now;
-        return new Failure(failedAttempts() + 1, turnDueAt(ended.dueAt()), since, now, message, cause);
-    }
-
-    private @Nullable Failure past() {
-        return failure != null && isFailing()
-                ? new Failure(0, failure.dueAt(), failure.since(), failure.at(), failure.message(), failure.cause())
-                : failure;
     }
 }

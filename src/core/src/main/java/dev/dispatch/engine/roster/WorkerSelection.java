@@ -67,7 +67,7 @@ public record WorkerSelection(
     }
 
     /** The selected slots, highest first: removing a slot moves the last worker into it, and that worker is not selected. */
-    List<Integer> slots(WorkerColumns workers) {
+    public List<Integer> slots(WorkerColumns workers) {
         Predicate<String> selected = selectsName();
         IntStream slots = search == null
                 ? names.stream().mapToInt(workers::find).filter(slot -> slot != NameIndex.ABSENT)

@@ -39,7 +39,7 @@ public record WorkerSnapshot(
         return endedAt == 0;
     }
 
-    WorkerSnapshot ended(Tombstone.Cause why, long at) {
+    public WorkerSnapshot ended(Tombstone.Cause why, long at) {
         return new WorkerSnapshot(name, state, enlistedAt, turns, nextTurnAt, epoch, homedAt, at, why);
     }
 }

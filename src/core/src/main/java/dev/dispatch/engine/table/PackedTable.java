@@ -102,7 +102,7 @@ public class PackedTable {
         oldestAt = Math.min(oldestAt, at);
     }
 
-    public void remove(long high, long low) {
+    private void remove(long high, long low) {
         byte[] bucket = buckets.get((byte) low);
         int offset = bucket == null ? -1 : offset(bucket, high, low);
         if (bucket != null && offset >= 0) {

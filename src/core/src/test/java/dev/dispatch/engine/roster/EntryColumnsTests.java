@@ -48,9 +48,10 @@ class EntryColumnsTests {
             add(entry(slot, new History(NOW + slot, slot, Outcome.COMPLETED, slot + 1, "web-1", null, null, null)));
         }
 
-        Object[] pasts = (Object[]) Objects.requireNonNull(ReflectionTestUtils.getField(workers, "pasts"));
-        assertThat(Arrays.copyOf(pasts, WORKERS))
-                .allSatisfy(past -> assertThat(past).isSameAs(pasts[0]));
+        Object packed = Objects.requireNonNull(ReflectionTestUtils.getField(workers, "entries"));
+        Object[] templates = (Object[]) Objects.requireNonNull(ReflectionTestUtils.getField(packed, "templates"));
+        assertThat(Arrays.copyOf(templates, WORKERS))
+                .allSatisfy(template -> assertThat(template).isSameAs(templates[0]));
     }
 
     private WorkerEntry add(WorkerEntry entry) {

@@ -75,7 +75,7 @@ class WorkerMergeTests {
         side.terminate(UUID.randomUUID(), WorkerSelection.matching("ends"), now + 120_001);
 
         assertThat(Roster.merge(other, copy(side)).names()).hasSize(1_000).allMatch(name -> name.startsWith("stays"));
-        assertThat(side.rememberedBytes()).isLessThanOrEqualTo(65_536 * 18 + 4 * 27); // with four commands
+        assertThat(side.bookkeepingBytes()).isLessThanOrEqualTo(65_536 * 18 + 4 * 27); // with four commands
     }
 
     @Test

@@ -28,6 +28,7 @@ import dev.dispatch.engine.roster.WorkerLookup;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerRosterSnapshot;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class ProtocolTypes {
         var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
         var call = recordType("dispatch.call", Call.Request.class);
         return with(
-                roster(new WorkerRoster(), WorkerRoster.Extras.class, WorkerRoster::extras, WorkerRoster::of),
+                roster(new WorkerRoster(), WorkerRosterSnapshot.class, WorkerRoster::extras, WorkerRoster::of),
                 exchange,
                 new CompactType<>(
                         "dispatch.hand-out",
