@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -54,12 +55,11 @@ final class Clients {
         if (isPaused || instance.openCalls() >= OPEN_CALLS) {
             return;
         }
-        long number = ++last;
         long now = System.currentTimeMillis();
         int kind = random.nextInt(5);
         if (kind == 0) {
-            String guest = "guest-" + number;
-            send(instance, "enlist " + guest, answer -> {
+            String guest = "guest-" + ++last;
+            var unused = send(instance, "enlist " + guest, answer -> {
                 expect(new Change(instance, guest, true, now, answer.time()));
                 guests.add(guest);
                 // Only an earlier copy of this call can have taken the name
@@ -70,7 +70,7 @@ final class Clients {
         } else if (kind == 1 && guests.size() > GUESTS) {
             String guest = guests.remove();
             Change enlistment = expected.remove(guest);
-            send(instance, "terminate " + guest, answer -> {
+            var unused = send(instance, "terminate " + guest, answer -> {
                 if (Boolean.parseBoolean(answer.text())) {
                     expect(new Change(instance, guest, false, now, answer.time()));
                 } else {
@@ -78,16 +78,23 @@ final class Clients {
                 }
             });
         } else {
-            String ledger = LEDGERS.get(random.nextInt(UPDATED_LEDGERS));
-            send(instance, "update %s %d %d".formatted(ledger, number, oldest), answer -> {
-                expect(new Change(instance, "" + number, true, now, answer.time()));
-                stored.add(new Turns.Stored(ledger, Long.parseLong(answer.text()), answer.time()));
-            });
+            var unused = update(instance, 1);
         }
     }
 
-    private void send(Instance instance, String call, Consumer<Instance.Answer> onAnswer) {
-        var unused = instance.send(call).whenComplete((answer, failure) -> {
+    /** Adds a new entry to a ledger. Any number of copies but one is a planted fault. Completes with whether the call was acknowledged. */
+    synchronized CompletableFuture<Boolean> update(Instance instance, int copies) {
+        long entry = ++last;
+        long now = System.currentTimeMillis();
+        String ledger = LEDGERS.get(random.nextInt(UPDATED_LEDGERS));
+        return send(instance, "update %s %d %d %d".formatted(ledger, entry, copies, oldest), answer -> {
+            expect(new Change(instance, "" + entry, true, now, answer.time()));
+            stored.add(new Turns.Stored(ledger, Long.parseLong(answer.text()), answer.time()));
+        });
+    }
+
+    private CompletableFuture<Boolean> send(Instance instance, String call, Consumer<Instance.Answer> onAnswer) {
+        return instance.send(call).handle((answer, failure) -> {
             synchronized (this) {
                 if (failure == null) {
                     onAnswer.accept(answer);
@@ -95,6 +102,7 @@ final class Clients {
                     failures.add(Instant.now() + " " + call + ": " + failure.getMessage());
                 }
             }
+            return failure == null;
         });
     }
 

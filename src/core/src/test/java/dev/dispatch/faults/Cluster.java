@@ -91,7 +91,12 @@ final class Cluster implements AutoCloseable {
 
     /** Starts an instance, and does not wait. */
     Instance start(Host host, String... settings) throws IOException {
-        List<String> command = new ArrayList<>(java);
+        return start(java, host, settings);
+    }
+
+    /** Starts an instance with another command than that of the cluster. */
+    Instance start(List<String> program, Host host, String... settings) throws IOException {
+        List<String> command = new ArrayList<>(program);
         command.add("--url=" + setup.database().url(databaseHost));
         command.addAll(List.of(settings));
         Instance instance = new Instance(host, command, folder.resolve(started.size() + 1 + ".log"), turns);

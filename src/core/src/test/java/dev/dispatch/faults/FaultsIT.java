@@ -1,29 +1,62 @@
 package dev.dispatch.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.dispatch.testing.NeedsNetworks;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** Some rows of {@code bin/measure faults}, without their limits of time. */
 @NeedsNetworks
 class FaultsIT {
+    /**
+     * A starved machine must not add faults of its own. With the defaults, a pause of 5 s would be a freeze. A commit that takes 2 s would be an
+     * outage, in which calls return from memory, and a kill may lose such calls.
+     */
+    private static final String[] SETTINGS = {
+        "--dispatch.cluster.failure-detection=10s", "--dispatch.store.acknowledge=stored"
+    };
+
     @Test
-    void onlyOneSideActsAndNoChangeIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) {
-        List<Series> series = List.of(
-                new Series(Setup.postgresql(3), List.of(Scenario.ANSWER_LOST, Scenario.CUT_OFF)),
-                new Series(Setup.postgresql(2), List.of(Scenario.CUT_OFF, Scenario.KILL_ALL)),
-                new Series(Scenario.DEFAULT_DISCOVERY.setups().get(0), List.of(Scenario.DEFAULT_DISCOVERY)));
+    void onlyOneSideActsAndNoChangeIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) throws IOException {
+        List<String> command = new ArrayList<>(InstanceCommand.plain());
+        command.addAll(List.of(SETTINGS));
+        Setup undiscovered = Scenario.DEFAULT_DISCOVERY.setups().get(0);
+        try (Cluster cluster = new Cluster(Setup.postgresql(3), command, logs.resolve("faults"));
+                Cluster apart = new Cluster(undiscovered, InstanceCommand.plain(), logs.resolve("discovery"))) {
+            cluster.start(3);
+            assertSurvives(cluster, Scenario.ANSWER_LOST);
 
-        List<Row> rows = MeasureFaults.run(series, 1, MeasureFaults.java(), logs);
+            // This scenario and the splits mostly wait, so they run side by side
+            apart.start(1, undiscovered.settings().toArray(String[]::new));
+            CompletableFuture<Void> refusal = CompletableFuture.runAsync(
+                    () -> assertSurvives(apart, Scenario.DEFAULT_DISCOVERY), new SimpleAsyncTaskExecutor());
 
-        assertThat(rows).as("the logs are in " + logs).allSatisfy(row -> {
-            assertThat(row.violations()).isEmpty();
-            assertThat(row.get(Row.Count.ACKNOWLEDGED)).isPositive();
-        });
+            assertSurvives(cluster, Scenario.CUT_OFF);
+            cluster.stop(cluster.instances().subList(0, 1));
+            assertSurvives(cluster, Scenario.CUT_OFF); // now each side has half
+            assertSurvives(cluster, Scenario.KILL_ALL);
+            assertSurvives(cluster, Scenario.CONTROL);
+            refusal.join();
+        }
+    }
+
+    private static void assertSurvives(Cluster cluster, Scenario scenario) {
+        Row row = new Row(Setup.postgresql(cluster.instances().size()), scenario);
+
+        assertThatNoException().isThrownBy(() -> Series.runOnce(cluster, row));
+
+        assertThat(row.violations())
+                .as("%s; the logs are in %s", row, cluster.folder())
+                .isEmpty();
+        assertThat(row.get(Row.Count.ACKNOWLEDGED)).isPositive();
     }
 }

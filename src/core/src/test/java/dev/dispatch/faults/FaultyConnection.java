@@ -14,6 +14,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.support.AopUtils;
 
 /** Injects a fault into the next commit of this process that saves workers. */
@@ -114,7 +115,9 @@ final class FaultyConnection {
             statement.execute("COMMIT");
             injection.hit().complete(injection.fault());
         } catch (SQLException e) {
-            injection.hit().completeExceptionally(e);
+            // On a busy machine, the database can end the idle transaction first
+            LoggerFactory.getLogger(FaultyConnection.class).info("The commit failed; breaking the next one", e);
+            INJECTIONS.add(injection);
         }
     }
 

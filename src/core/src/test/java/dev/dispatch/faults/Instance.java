@@ -63,7 +63,10 @@ final class Instance {
                     case "engine" -> engineStartedAt = time;
                     case "ready" -> isReady = true;
                     case "failed" -> failure = Optional.of(words[2]);
-                    case "begin" -> turns.begin(this, details[0], Long.parseLong(details[1]), time);
+                    case "begin" -> {
+                        String[] numbers = details[1].split(" ", 2);
+                        turns.begin(this, details[0], Long.parseLong(numbers[0]), Long.parseLong(numbers[1]), time);
+                    }
                     case "end" -> turns.end(this, details[0], time);
                     case "answer" -> answered(details[0]).complete(new Answer(time, details[1]));
                     case "refusal" ->

@@ -8,11 +8,13 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.partition.IPartition;
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.cluster.member.Retry;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -22,6 +24,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +63,11 @@ class LedgerApplication {
 
     private static final Duration PERIOD = Duration.ofMillis(500);
     private static final Duration TURN = Duration.ofMillis(50);
+    private static final Stall STALL = new Stall();
+
+    /** For the calls that are not under test. They can time out on a busy machine. */
+    private static final Retry RETRY = new Retry(Cluster.PATIENCE, List.of(WorkersUnavailableException.class));
+
     private static final PrintStream REPORTS = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
 
     private final CompletableFuture<ApplicationContext> ready = new CompletableFuture<>();
@@ -71,12 +79,14 @@ class LedgerApplication {
             return new Ledger(MARKER, isIdle, 0, List.of());
         }
 
-        Ledger with(long entry, long oldest) {
+        Ledger with(long entry, int copies, long oldest) {
             return new Ledger(
                     marker,
                     isIdle,
                     turns,
-                    Stream.concat(entries.stream().filter(each -> each >= oldest), Stream.of(entry))
+                    Stream.concat(
+                                    entries.stream().filter(each -> each >= oldest),
+                                    Collections.nCopies(copies, entry).stream())
                             .toList());
         }
     }
@@ -126,7 +136,10 @@ class LedgerApplication {
         return new Worker<>() {
             @Override
             public Ledger turn(Ledger ledger, Turn turn) {
-                report("begin", turn.name() + " " + ledger.turns());
+                STALL.pass();
+                report(
+                        "begin",
+                        turn.name() + " " + ledger.turns() + " " + turn.dueAt().toEpochMilli());
                 LockSupport.parkNanos(TURN.toNanos());
                 report("end", turn.name());
                 return new Ledger(ledger.marker(), false, ledger.turns() + 1, ledger.entries());
@@ -141,8 +154,8 @@ class LedgerApplication {
 
     @Bean
     ApplicationRunner enlistment(Workers<Ledger> ledgers) {
-        return arguments ->
-                ledgers.enlist(LEDGERS.stream().collect(Collectors.toMap(name -> name, name -> Ledger.empty(false))));
+        return arguments -> RETRY.invoke(() ->
+                ledgers.enlist(LEDGERS.stream().collect(Collectors.toMap(name -> name, name -> Ledger.empty(false)))));
     }
 
     /** Answers each call in a thread of its own, and ends the process with the harness. */
@@ -177,13 +190,15 @@ class LedgerApplication {
             case "update" ->
                 ledgers.update(
                                 arguments.get(0),
-                                ledger ->
-                                        ledger.with(Long.parseLong(arguments.get(1)), Long.parseLong(arguments.get(2))))
+                                ledger -> ledger.with(
+                                        Long.parseLong(arguments.get(1)),
+                                        Integer.parseInt(arguments.get(2)),
+                                        Long.parseLong(arguments.get(3))))
                         .turns();
             case "list" ->
-                ledgers.stream()
+                RETRY.invoke(() -> ledgers.stream()
                         .map(worker -> facts(worker.name(), worker.state()))
-                        .collect(joining(" "));
+                        .collect(joining(" ")));
             case "stored" ->
                 String.join(
                         " ",
@@ -206,6 +221,8 @@ class LedgerApplication {
             case "replicas" -> replicas(member, arguments.get(0));
             case "inject" -> FaultyConnection.inject(FaultyConnection.Fault.valueOf(arguments.get(0)));
             case "resume" -> FaultyConnection.resume();
+            case "stall-turn" -> STALL.catchNext();
+            case "resume-turn" -> STALL.resume();
             case "rekey" -> new JdbcTemplate(pool).update("UPDATE dispatch_cluster SET secret = repeat('42', 32)");
             case "exhaust" -> exhaust(pool);
             case "release" -> release();

@@ -1,8 +1,5 @@
 package dev.dispatch.faults;
 
-import static java.util.stream.Collectors.joining;
-
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,19 +8,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.util.function.ThrowingSupplier;
 
 /** Prints the table of faults on real processes, and fails if a scenario misses what it must show. Arguments: {@code [RUNS] [matrix] [SETUP...] [SCENARIO...]}. */
 @SuppressWarnings("SystemOut") // the table
 public final class MeasureFaults {
-    /** The jars of a small application. Each further one would slow its start. */
-    private static final Pattern NEEDED =
-            Pattern.compile("(spring-(aop|beans|context|core|expression|jdbc|tx|boot(-autoconfigure|-health)?)"
-                    + "|jackson-\\w+|logback-\\w+|(jul-to-)?slf4j(-api)?|commons-logging|micrometer-(commons|observation)"
-                    + "|jspecify|hazelcast|HikariCP|postgresql|mysql-connector-j)-[\\d.]+jar");
-
     private static final String MATRIX = "matrix";
 
     private static final String LEGEND = """
@@ -33,7 +23,7 @@ public final class MeasureFaults {
             - doubled: changes that were applied twice. Each one is a miss.
             - turns taken back: committed turns that ran again. They are a miss unless all copies of a worker can have been lost, and always if an acknowledged call had seen them.
             - both sides: turns that began on a losing side, from 1 s after the cut until its healing. A side of several instances has 7 s to notice the split.
-            - overlaps: turns that began while another turn of their worker ran, except in a frozen process or in those 7 s.
+            - overlaps: turns that began while another turn of their worker ran, except at an instance that was frozen or cut off.
             - goes on: from the fault until one side has begun a turn of each worker, and acknowledged a change. A worker is due every 0.5 s. A restart follows its kill at once.
             - after engine start: the same, without the start of the first JVM and its beans.
             - silence of turns: the longest time between two turns of a worker.
@@ -52,7 +42,7 @@ public final class MeasureFaults {
         }
         Path logs = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target").toAbsolutePath()), "faults-");
-        List<Row> rows = run(series, runs, java(archive(logs)), logs);
+        List<Row> rows = run(series, runs, InstanceCommand.withClassArchive(logs), logs);
         System.out.println(Row.header());
         rows.forEach(System.out::println);
         System.out.print("\n" + LEGEND.formatted(logs));
@@ -90,73 +80,15 @@ public final class MeasureFaults {
         System.exit(2);
     }
 
-    /** Runs three clusters side by side, because they mostly wait. */
-    static List<Row> run(List<Series> series, int runs, List<String> java, Path logs) {
-        ExecutorService threads = Executors.newFixedThreadPool(3);
+    /** Runs one cluster for each processor. More would delay each other, and miss their limits of time. */
+    private static List<Row> run(List<Series> series, int runs, List<String> java, Path logs) {
+        ExecutorService threads =
+                Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors());
         List<CompletableFuture<List<Row>>> rows = series.stream()
                 .map(each -> CompletableFuture.supplyAsync(
                         ThrowingSupplier.of(() -> each.run(runs, java, logs, System.err::println)), threads))
                 .toList();
         threads.shutdown();
         return rows.stream().flatMap(each -> each.join().stream()).toList();
-    }
-
-    /** The command of an instance. */
-    static List<String> java(String... options) {
-        // An archive of classes needs the jars first
-        Stream<String> ownClasses = classPath()
-                .filter(entry -> !entry.endsWith(".jar") || name(entry).startsWith("dispatch-"));
-        List<String> command = jvm(Stream.concat(jars(), ownClasses), options);
-        command.add(LedgerApplication.class.getName());
-        return command;
-    }
-
-    /** Archives the classes that an instance loads from jars, and returns the option that uses the archive. */
-    private static String archive(Path folder) throws IOException {
-        Path classes = folder.resolve("classes.txt");
-        String option = "-XX:SharedArchiveFile=" + folder.resolve("classes.jsa");
-        try (Cluster cluster = new Cluster(
-                Setup.postgresql(1), java("-XX:DumpLoadedClassList=" + classes), folder.resolve("training"))) {
-            cluster.start(1);
-            new Run(cluster, new Row(Setup.postgresql(1), Scenario.KILL_ONLY)).settle();
-            cluster.stop(cluster.instances());
-        }
-        Path log = folder.resolve("classes.log");
-        Process dump = new ProcessBuilder(jvm(jars(), "-Xshare:dump", "-XX:SharedClassListFile=" + classes, option))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        if (dump.onExit().join().exitValue() != 0) {
-            exit("the JVM cannot archive its classes; see " + log);
-        }
-        return option;
-    }
-
-    private static List<String> jvm(Stream<String> classPath, String... options) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xms96m",
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:-UsePerfData",
-                "-XX:+DisplayVMOutputToStderr",
-                "-Xlog:disable",
-                "-cp",
-                classPath.collect(joining(File.pathSeparator))));
-        command.addAll(List.of(options));
-        return command;
-    }
-
-    private static Stream<String> jars() {
-        return classPath().filter(entry -> NEEDED.matcher(name(entry)).matches());
-    }
-
-    private static Stream<String> classPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator));
-    }
-
-    private static String name(String entry) {
-        return new File(entry).getName();
     }
 }

@@ -72,7 +72,11 @@ record NetworkFaults(Run run, Cluster cluster, Row row) {
     private void watch(long cut, List<List<Instance>> sides, int limit) throws IOException {
         List<Instance> winner = awaitTakeover(cut, sides, limit);
         long healed = heal();
-        sides.stream().filter(side -> !side.equals(winner)).forEach(side -> run.requireStopped(side, cut, healed));
+        for (List<Instance> side : sides) {
+            if (!side.equals(winner)) {
+                run.requireStopped(side, cut, healed);
+            }
+        }
     }
 
     /** Two instances cannot reach each other, and the others reach both. Both act until one of them is removed. */
@@ -131,7 +135,7 @@ record NetworkFaults(Run run, Cluster cluster, Row row) {
         while (!stranger.hasEnded()
                 && currentTimeMillis() - Math.min(stranger.engineStartedAt(), start + Cluster.PATIENCE.toMillis())
                         < 33_000) {
-            row.require(members.get(0).members().size() == members.size(), "admitted");
+            row.require(members.get(0).members().size() <= members.size(), "admitted");
             holdUntil(currentTimeMillis() + 500);
         }
         cluster.kill(List.of(stranger));

@@ -104,11 +104,17 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         thaw(victim);
     }
 
-    /** Until the others could take the instance for dead. */
+    /** Until the others could take the instance for dead. The freeze hits one attempt between its grant and its first line. */
     void freezeLong() throws IOException {
         Instance victim = run.victim();
-        holdUntil(freezeUntilTakeover(victim) + PAST_DEATH_MILLIS);
+        boolean isStalled = Boolean.parseBoolean(victim.ask("stall-turn"));
+        long frozen = freezeUntilTakeover(victim);
+        holdUntil(frozen + PAST_DEATH_MILLIS);
+        if (isStalled) {
+            var unused = victim.send("resume-turn");
+        }
         thaw(victim);
+        isolate(victim, frozen);
         row.require(victim.hasRejoined(), "does not say that it has rejoined");
     }
 
@@ -116,9 +122,17 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
     void freezeInCommit() throws IOException {
         Instance victim = run.victim();
         victim.ask("inject " + Fault.SUSPENDED);
-        freezeUntilTakeover(victim);
+        long frozen = freezeUntilTakeover(victim);
         var unused = victim.send("resume");
         thaw(victim);
+        isolate(victim, frozen);
+    }
+
+    private void isolate(Instance victim, long frozen) {
+        int late = cluster.turns().isolate(victim, frozen).size();
+        if (late > 0) {
+            row.remark("attempts that were due before the freeze, and began after it: " + late);
+        }
     }
 
     private long freezeUntilTakeover(Instance victim) throws IOException {
@@ -127,7 +141,6 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         run.wentOnAfter(
                 run.awaitGoingOn(fault + Turns.GRACE_MILLIS, List.of(run.without(List.of(victim)))) - fault,
                 AFTER_SILENCE);
-        cluster.turns().endAll(victim, fault);
         return fault;
     }
 
@@ -135,6 +148,5 @@ record ProcessFaults(Run run, Cluster cluster, Row row) {
         long thawed = cluster.note("Thawing");
         victim.thaw();
         row.add(WHOLE, cluster.awaitWhole() - thawed, RECOVERY);
-        run.endFrozenAttempts(victim, thawed);
     }
 }

@@ -39,6 +39,7 @@ final class Row {
     private final Map<Time, List<Long>> times = new EnumMap<>(Time.class);
     private final Set<String> violations = new LinkedHashSet<>();
     private final Set<String> delays = new LinkedHashSet<>();
+    private Set<String> expected = Set.of();
     private String remark = "";
 
     Row(Setup setup, Scenario scenario) {
@@ -77,9 +78,19 @@ final class Row {
     /** Adds a time that must not exceed a limit. */
     void add(Time time, long millis, int limitSeconds) {
         add(time, millis);
-        if (millis > limitSeconds * 1_000L) {
-            delays.add("%s: over %d s".formatted(title(time), limitSeconds));
+        requireInTime(millis <= limitSeconds * 1_000L, "%s: over %d s".formatted(title(time), limitSeconds));
+    }
+
+    /** For a condition that a busy machine can break. */
+    void requireInTime(boolean holds, String delay) {
+        if (!holds) {
+            delays.add(delay);
         }
+    }
+
+    /** For a control: it is a miss if the checks do not find these violations. */
+    void expect(Set<String> planted) {
+        expected = planted;
     }
 
     void require(boolean holds, String violation) {
@@ -93,12 +104,17 @@ final class Row {
     }
 
     /** The misses that busy processors do not excuse. */
-    Set<String> violations() {
-        return violations;
+    List<String> violations() {
+        return Stream.concat(
+                        violations.stream().filter(found -> !expected.contains(found)),
+                        expected.stream()
+                                .filter(planted -> !violations.contains(planted))
+                                .map(planted -> "overlooked: " + planted))
+                .toList();
     }
 
     boolean hasMisses() {
-        return !violations.isEmpty() || !delays.isEmpty();
+        return !violations().isEmpty() || !delays.isEmpty();
     }
 
     @Override
@@ -107,7 +123,7 @@ final class Row {
         Stream.of(Count.values()).forEach(count -> cells.add("" + get(count)));
         Stream.of(Time.values()).forEach(time -> cells.add(medianAndWorst(time)));
         cells.add(remark);
-        cells.add(Stream.concat(violations.stream(), delays.stream()).collect(joining("; ")));
+        cells.add(Stream.concat(violations().stream(), delays.stream()).collect(joining("; ")));
         return line(cells);
     }
 

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -40,10 +39,14 @@ final class Run {
     /** After this time without a heartbeat, an instance could be taken for dead. */
     static final long PAST_DEATH_MILLIS = 17_000;
 
+    private static final String LOST = "lost changes";
+    private static final String DOUBLED = "doubled changes";
+    private static final long LOGGED_PAUSE_MILLIS = 1_500;
+
     private final Cluster cluster;
     private final Turns turns;
     private final Row row;
-    private final List<Attempt> onBothSides = new ArrayList<>();
+
     private final List<Attempt> unfenced = new ArrayList<>();
     private boolean hasLostBackups;
     private int silenceLimit = NO_PAUSE;
@@ -81,28 +84,20 @@ final class Run {
         hasLostBackups |= lost.size() > 1 || without(lost).isEmpty();
     }
 
-    /** Requires that the losing side of a split has stopped. With all copies of a worker, it takes turns until it notices the split. */
-    void requireStopped(List<Instance> side, long cutAt, long healedAt) {
-        long stop = cutAt + Turns.GRACE_MILLIS;
+    /** Requires that the losing side of a split has stopped. */
+    void requireStopped(List<Instance> side, long cutAt, long healedAt) throws IOException {
+        // Several instances can have all copies of a worker, and take its turns until they notice the split
+        long stop = cutAt + (side.size() > 1 ? AFTER_SILENCE * 1_000L : Turns.GRACE_MILLIS);
+        List<Attempt> late = turns.at(side, stop, healedAt);
+        row.add(Count.BOTH_SIDES, late.size());
+        row.requireInTime(late.isEmpty(), "turns on both sides");
+        note("turns on both sides", late);
         if (side.size() > 1) {
-            stop = cutAt + AFTER_SILENCE * 1_000L;
-            unfenced.addAll(turns.at(side, cutAt, stop));
-        }
-        onBothSides.addAll(turns.at(side, stop, healedAt));
-    }
-
-    /**
-     * A freeze can hit an attempt between its grant and its first line. The attempt then reports its begin after the thaw, with its old
-     * state. It counts as one that ran during the freeze. A second attempt of that worker does not.
-     */
-    void endFrozenAttempts(Instance victim, long thawedAt) {
-        Set<String> workers = new HashSet<>();
-        List<Attempt> late = turns.at(List.of(victim), thawedAt, thawedAt + Turns.GRACE_MILLIS).stream()
-                .filter(attempt -> workers.add(attempt.worker()) && turns.isOvertaken(attempt))
-                .toList();
-        turns.remove(late);
-        if (!late.isEmpty()) {
-            row.remark("old attempts that began at the thaw: " + late.size());
+            unfenced.addAll(turns.at(side, cutAt, healedAt));
+        } else {
+            // A single instance reaches no backup, so it is granted no turn, however slow the machine is
+            turns.isolate(side.get(0), cutAt);
+            forbid("turns granted without a backup", turns.at(side, stop, healedAt));
         }
     }
 
@@ -110,6 +105,18 @@ final class Run {
     void wentOnAfter(long millis, int limit) {
         row.add(GOES_ON, millis, limit);
         silenceLimit = Math.max(NO_PAUSE, limit + 1);
+    }
+
+    /** Tests the checks: the application acknowledges one update without its entry, and another one with its entry twice. */
+    void plantWrongUpdates() {
+        Instance instance = cluster.instances().get(0);
+        for (int copies : List.of(0, 2)) {
+            cluster.await(
+                    "an update was acknowledged",
+                    () -> cluster.clients().update(instance, copies).join());
+        }
+        row.expect(Set.of(LOST, DOUBLED));
+        row.remark("the lost and the doubled change are planted");
     }
 
     /** For a fault whose own length decides the silence. */
@@ -123,20 +130,21 @@ final class Run {
         long until = currentTimeMillis();
         row.add(SILENCE_OF_TURNS, turns.longestSilence(settledAt, until), silenceLimit);
         row.add(SILENCE_OF_CALLS, cluster.clients().longestSilence(settledAt, until), silenceLimit);
+        note("pause", turns.pauses(LOGGED_PAUSE_MILLIS));
 
         Clients.Tally tally = compareChanges();
         row.add(Count.ACKNOWLEDGED, tally.acknowledged());
         row.add(Count.FAILED, tally.failures().size());
         note("failed calls", tally.failures());
-        row.add(Count.LOST, forbid("lost changes", tally.lost()));
-        row.add(Count.DOUBLED, forbid("doubled changes", tally.doubled()));
+        row.add(Count.LOST, forbid(LOST, tally.lost()));
+        row.add(Count.DOUBLED, forbid(DOUBLED, tally.doubled()));
 
         int takenBack = turns.takenBack(until);
         row.add(Count.TURNS_TAKEN_BACK, takenBack);
         row.require(takenBack == 0 || hasLostBackups, "committed turns taken back");
         turns.remove(unfenced);
         forbid("stored turns taken back", turns.behind(tally.stored()));
-        row.add(Count.BOTH_SIDES, forbid("turns on both sides", onBothSides));
+
         row.add(Count.OVERLAPS, forbid("overlaps", turns.overlapping(until)));
         turns.clear();
     }

@@ -32,6 +32,7 @@ enum Scenario {
     KILL_ALL(2, run -> run.processes().restartAll(true)),
     SIMULTANEOUS_START(2, run -> run.processes().startTogether()),
 
+    CONTROL(postgresql(1), Run::plantWrongUpdates),
     POOL_EXHAUSTED(postgresql(3), run -> run.database().exhaustPools()),
     DATABASE_AND_ONE_LOST(postgresql(3), run -> run.database().loseWithInstance()),
     FAILOVER(postgresql(3), run -> run.database().failOver()),
@@ -79,6 +80,11 @@ enum Scenario {
 
     boolean isInMatrix() {
         return setups.size() > 1;
+    }
+
+    /** Whether the fault times the start of a whole cluster, which keeps all processors busy. */
+    boolean isColdStart() {
+        return this == KILL_ALL || this == SIMULTANEOUS_START || this == KILL_ALL_NEW_ADDRESSES;
     }
 
     String title() {

@@ -8,11 +8,17 @@ import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Faults that one cluster suffers one after the other. */
 record Series(Setup setup, List<Scenario> scenarios) {
+    /** A cold start holds the write lock, so that it has the processors for itself. Other faults mostly wait, and run side by side. */
+    private static final ReadWriteLock PROCESSORS = new ReentrantReadWriteLock(true);
+
     /** One series for each of these setups of the matrix, and one for each scenario outside the matrix. */
     static List<Series> of(List<Setup> setups, List<Scenario> scenarios) {
         Stream<Series> matrix = setups.stream()
@@ -44,7 +50,13 @@ record Series(Setup setup, List<Scenario> scenarios) {
                 boolean isWhole = true;
                 while (isWhole && !remaining.isEmpty()) {
                     Row row = remaining.remove();
-                    isWhole = runOnce(cluster, row);
+                    Lock lock = row.scenario().isColdStart() ? PROCESSORS.writeLock() : PROCESSORS.readLock();
+                    lock.lock();
+                    try {
+                        isWhole = runOnce(cluster, row);
+                    } finally {
+                        lock.unlock();
+                    }
                     onProgress.accept(row);
                 }
             }
@@ -53,7 +65,7 @@ record Series(Setup setup, List<Scenario> scenarios) {
     }
 
     /** Returns whether the cluster is whole again. */
-    private static boolean runOnce(Cluster cluster, Row row) throws IOException {
+    static boolean runOnce(Cluster cluster, Row row) throws IOException {
         row.add(Count.RUNS, 1);
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
         cluster.note("Run %d of %s, at a load average of %.1f"

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 
 /** The database of a cluster, the number of its instances, and their arguments. */
 record Setup(Database database, int instances, List<String> settings) {
-    static final List<Setup> MATRIX = Stream.of(5, 3, 2)
-            .flatMap(instances ->
-                    Stream.of(Database.values()).map(database -> new Setup(database, instances, List.of())))
+    /** In this order, the two largest clusters do not run side by side. */
+    static final List<Setup> MATRIX = Stream.of(Database.values())
+            .flatMap(database -> Stream.of(5, 3, 2).map(instances -> new Setup(database, instances, List.of())))
             .toList();
 
     enum Database {

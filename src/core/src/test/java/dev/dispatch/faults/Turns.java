@@ -2,6 +2,7 @@ package dev.dispatch.faults;
 
 import static dev.dispatch.faults.LedgerApplication.LEDGERS;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -17,14 +18,14 @@ final class Turns {
     private final Map<String, List<Attempt>> attempts = new HashMap<>();
     private final Map<Attempt, Long> ends = new HashMap<>();
 
-    /** {@code number} counts the turns in the state from which the attempt began. */
-    record Attempt(Instance instance, String worker, long number, long begin) {}
+    /** {@code number} counts the turns in the state from which the attempt began. No roster grants an attempt before {@code dueAt}. */
+    record Attempt(Instance instance, String worker, long number, long dueAt, long begin) {}
 
     /** A call that was acknowledged at {@code time} has returned a state with this number of turns. */
     record Stored(String worker, long number, long time) {}
 
-    synchronized void begin(Instance instance, String worker, long number, long time) {
-        of(worker).add(new Attempt(instance, worker, number, time));
+    synchronized void begin(Instance instance, String worker, long number, long dueAt, long time) {
+        of(worker).add(new Attempt(instance, worker, number, dueAt, time));
     }
 
     synchronized void end(Instance instance, String worker, long time) {
@@ -34,9 +35,28 @@ final class Turns {
                 .ifPresent(attempt -> ends.putIfAbsent(attempt, time));
     }
 
-    /** Ends the running attempts of a frozen instance. */
-    synchronized void endAll(Instance instance, long time) {
-        LEDGERS.forEach(worker -> end(instance, worker, time));
+    /**
+     * Notes that an instance was frozen or cut off, so that the attempts which it had at that time may overlap later ones.
+     *
+     * <p>The fault can hit an attempt between its grant and its first line, and the attempt then reports its begin late. Such an attempt is the
+     * next one of its worker at that instance, and was due before the fault. It is dated back to the fault, and all checks apply to it there.
+     *
+     * @return the attempts that were dated back, as they were reported
+     */
+    synchronized List<Attempt> isolate(Instance instance, long time) {
+        List<Attempt> late = new ArrayList<>();
+        for (String worker : LEDGERS) {
+            between(worker, time, Long.MAX_VALUE).stream()
+                    .filter(attempt -> attempt.instance().equals(instance))
+                    .findFirst()
+                    .filter(attempt -> attempt.dueAt() <= time)
+                    .ifPresent(late::add);
+        }
+        remove(late);
+        late.forEach(attempt -> of(attempt.worker())
+                .add(0, new Attempt(instance, attempt.worker(), attempt.number(), attempt.dueAt(), time)));
+        at(List.of(instance), 0, time + 1).forEach(attempt -> ends.merge(attempt, time, Math::min));
+        return late;
     }
 
     synchronized void remove(List<Attempt> removed) {
@@ -72,6 +92,29 @@ final class Turns {
                 .orElseThrow();
     }
 
+    /** Describes each pause of more than {@code millis} between two attempts of a worker, for the log. */
+    synchronized List<String> pauses(long millis) {
+        List<String> pauses = new ArrayList<>();
+        for (String worker : LEDGERS) {
+            List<Attempt> all = between(worker, 0, Long.MAX_VALUE);
+            for (int i = 1; i < all.size(); i++) {
+                Attempt before = all.get(i - 1);
+                Attempt after = all.get(i);
+                long pause = after.begin() - before.begin();
+                if (pause > millis) {
+                    pauses.add("%s for %d ms until %s, from %s to %s"
+                            .formatted(
+                                    worker,
+                                    pause,
+                                    Instant.ofEpochMilli(after.begin()),
+                                    before.instance(),
+                                    after.instance()));
+                }
+            }
+        }
+        return pauses;
+    }
+
     static long longestGap(long from, Stream<Long> times, long to) {
         long longest = 0;
         long last = from;
@@ -89,12 +132,6 @@ final class Turns {
                 .flatMap(worker -> between(worker, from, to).stream())
                 .filter(attempt -> side.contains(attempt.instance()))
                 .toList();
-    }
-
-    /** Whether an earlier attempt began from a newer state. */
-    synchronized boolean isOvertaken(Attempt attempt) {
-        return between(attempt.worker(), 0, attempt.begin()).stream()
-                .anyMatch(earlier -> earlier.number() > attempt.number());
     }
 
     /** How many committed turns were taken back: an attempt began from an older state than the attempt before it. */
@@ -121,7 +158,6 @@ final class Turns {
 
     /** Attempts that began while another attempt of their worker ran. All reports up to that time must have arrived. */
     synchronized List<Attempt> overlapping(long until) {
-
         List<Attempt> found = new ArrayList<>();
         for (String worker : LEDGERS) {
             long lastEnd = 0;
