@@ -74,6 +74,9 @@ final class MemberContext extends DefaultNodeContext {
             @Override
             public void beforeJoin() {
                 super.beforeJoin();
+                if (MemberReset.isEnabled(node.getConfig())) {
+                    node.partitionService.setMigrationInterceptor(new MigrationPublisher(node));
+                }
                 if (directory != null) {
                     directory.publish(node.getLocalMember().getSocketAddress());
                 }
