@@ -91,6 +91,7 @@ final class InstanceCommand {
                 "-XX:-UsePerfData",
                 "-XX:+DisplayVMOutputToStderr",
                 "-Xlog:disable",
+                "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
                 "-cp",
                 classPath.collect(joining(File.pathSeparator))));

@@ -3,28 +3,31 @@ package dev.dispatch.engine.membership;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Decides how long calls wait at a closed gate, before they are refused and turns are interrupted. Times are a {@code nanoTime}. Not thread-safe. */
+/**
+ * Decides when a pending permit becomes a denied one, which refuses calls and interrupts turns. Times are a {@code nanoTime}. Not thread-
+ * safe.
+ */
 final class DenialTimer {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** For a side that is about to get the list. The locks of a frozen instance can delay that by three seconds. */
-    private static final Duration LONG_PATIENCE = Duration.ofSeconds(5);
+    /** For a side that is about to replace the list. The locks of a frozen instance can delay that by three seconds. */
+    private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(5);
 
     private long startedAt;
-    private boolean wasPromising;
+    private boolean couldTakeOver;
 
     void restart(long now) {
         startedAt = now;
     }
 
     /** {@code side} is null unless the database answers. */
-    boolean hasExpired(@Nullable Side side, long now) {
-        boolean isPromising =
-                side != null && side.hasHalf() && side.snapshot().rivals().isEmpty();
-        if (isPromising && !wasPromising) {
+    boolean hasExpired(@Nullable ClusterSide side, long now) {
+        boolean canTakeOver =
+                side != null && side.hasHalf() && side.snapshot().competitors().isEmpty();
+        if (canTakeOver && !couldTakeOver) {
             restart(now);
         }
-        wasPromising = isPromising;
-        return now - startedAt >= (isPromising ? LONG_PATIENCE : PATIENCE).toNanos();
+        couldTakeOver = canTakeOver;
+        return now - startedAt >= (canTakeOver ? TAKEOVER_TIMEOUT : TIMEOUT).toNanos();
     }
 }

@@ -10,8 +10,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The members that this instance must not lose without a new epoch. These are the listed members, and those that it has reported: another instance
- * may have listed them by now. They are known by member id, because a process that rejoins has dropped its data. Not thread-safe.
+ * The members whose absence from the view counts as a loss. These are the listed members, and the members that this instance has
+ * reported, because another instance may have listed them by now.
+ *
+ * <p>They are tracked by member id, not by process. A process that rejoins has a new member id and no data, so that is a loss, too. Not
+ * thread-safe.
  */
 final class ExpectedMembers {
     private final Map<UUID, Peer> expected = new TreeMap<>();
@@ -49,8 +52,8 @@ final class ExpectedMembers {
         list = next;
     }
 
-    /** Notes the members of a view. Returns false if the view lacks an expected member or a listed process. */
-    boolean see(Map<UUID, Peer> view) {
+    /** Expects each member of the view that is listed or holds data. */
+    void observe(Map<UUID, Peer> view) {
         view.forEach((id, peer) -> {
             if (peer.holdsData()) {
                 expected.put(id, peer);
@@ -60,7 +63,11 @@ final class ExpectedMembers {
                 lite.add(peer.process());
             }
         });
+    }
+
+    /** Whether the view has all expected members and all listed processes. */
+    boolean areAllIn(Map<UUID, Peer> view) {
         return view.keySet().containsAll(expected.keySet())
-                && Side.processes(view).containsAll(list.processes());
+                && ClusterSide.processes(view).containsAll(list.processes());
     }
 }

@@ -13,15 +13,23 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
-/** Tells from the rows of instances which of them are known to be dead. Not thread-safe. */
+/**
+ * Tells from the heartbeats in the database which instances are dead, so that no side waits for them. It does not remove members from the
+ * view; Hazelcast does that. Not thread-safe.
+ *
+ * <p>An instance is dead if it has stopped gracefully, if its process is known to be gone, or if its heartbeat has timed out.
+ */
 final class FailureDetector {
-    /** A heartbeat of this age has ended, if this instance has watched it. */
-    static final Duration SILENCE = Duration.ofSeconds(15);
+    /** A heartbeat times out at this age, provided that this instance has watched it for {@link #MIN_OBSERVATION}. */
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /** After an outage all heartbeats are old. A live instance writes again within 6 s: the timeout of a statement, and one interval. */
-    static final Duration WATCH = Duration.ofSeconds(10);
+    /**
+     * How long this instance must see a heartbeat stand still. The age alone proves nothing, because all heartbeats are old after an outage.
+     * A live instance writes again within 6 s: the timeout of a statement, and one interval.
+     */
+    static final Duration MIN_OBSERVATION = Duration.ofSeconds(10);
 
-    /** Two hosts can have the same name or private address. So no evidence counts against an instance with a later heartbeat. */
+    /** A heartbeat that is younger outweighs all signs that its process is gone, because two hosts can have the same name or private address. */
     private static final long RECENT_MILLIS = 2_000;
 
     private record Silence(long seenAt, long since) {}
@@ -42,7 +50,7 @@ final class FailureDetector {
         silences = Map.of();
     }
 
-    /** Gives these processes the time of a watch to write their rows again. */
+    /** Notes that the database may have lost the rows of these processes. For a while, a missing row then does not mean a graceful stop. */
     void expectRows(Set<UUID> processes, long now) {
         processes.forEach(process -> lostRows.put(process, now));
     }
@@ -50,13 +58,16 @@ final class FailureDetector {
     /** The listed processes that have stopped gracefully, which deletes the row. */
     List<UUID> findStopped(Set<UUID> listed, Set<UUID> withRow, long now) {
         lostRows.keySet().removeAll(withRow);
-        lostRows.values().removeIf(noticedAt -> now - noticedAt >= WATCH.toNanos());
+        lostRows.values().removeIf(noticedAt -> now - noticedAt >= MIN_OBSERVATION.toNanos());
         return listed.stream()
                 .filter(process -> !withRow.contains(process) && !lostRows.containsKey(process))
                 .toList();
     }
 
-    /** The dead among all rows, which were read at this {@code nanoTime}. A member may only lack the database, so its watch begins with its loss. */
+    /**
+     * Finds the dead among the rows, which were read at the {@code nanoTime} {@code now}. The heartbeats of the {@code members} in the view
+     * never time out, because these instances may only lack the database.
+     */
     Set<UUID> findDead(List<InstanceRow> rows, InstanceRow self, Set<UUID> members, long now) {
         Map<UUID, Silence> next = new HashMap<>();
         Set<UUID> dead = new HashSet<>();
@@ -67,12 +78,12 @@ final class FailureDetector {
             next.put(row.process(), silence);
             long watched = TimeUnit.NANOSECONDS.toMillis(now - silence.since());
             long age = self.seenAt() - row.seenAt();
-            boolean isQuiet = age >= RECENT_MILLIS;
+            boolean hasMissedHeartbeats = age >= RECENT_MILLIS;
             // The age is too low if the clock of the database was set back
-            if ((watched >= WATCH.toMillis() && Math.max(age, watched) >= SILENCE.toMillis())
-                    || (isQuiet
-                            && (hasEndedHere(row.identity(), self.identity())
-                                    || rows.stream().anyMatch(other -> replaces(other, row))))) {
+            if ((watched >= MIN_OBSERVATION.toMillis() && Math.max(age, watched) >= TIMEOUT.toMillis())
+                    || (hasMissedHeartbeats
+                            && (hasExitedOnThisHost(row.identity(), self.identity())
+                                    || rows.stream().anyMatch(other -> hasTakenAddress(other, row))))) {
                 dead.add(row.process());
             }
         }
@@ -80,12 +91,12 @@ final class FailureDetector {
         return dead;
     }
 
-    private boolean hasEndedHere(Identity other, Identity self) {
-        return Host.isSame(other, self) && !isRunning.test(other.pid());
+    private boolean hasExitedOnThisHost(Identity other, Identity self) {
+        return LocalProcesses.shareHost(other, self) && !isRunning.test(other.pid());
     }
 
     /** Whether a later instance listens where another one did. Two that have run side by side are on different networks. */
-    private static boolean replaces(InstanceRow later, InstanceRow row) {
+    private static boolean hasTakenAddress(InstanceRow later, InstanceRow row) {
         InetSocketAddress address = row.address();
         return address != null
                 && address.equals(later.address())

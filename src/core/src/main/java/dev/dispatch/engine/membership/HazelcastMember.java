@@ -10,6 +10,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.cluster.member.MemberState;
 import dev.dispatch.engine.cluster.member.RecordCodec;
 import dev.dispatch.engine.membership.LocalMember.Peer;
@@ -25,6 +26,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,12 +53,19 @@ final class HazelcastMember implements LocalMember {
     private final Cluster cluster;
     private final MemberState state;
     private final Questions questions;
-    private final Function<List<InetSocketAddress>, CompletionStage<?>> reset;
+    private final CompletionStage<MemberReset> reset;
     private volatile View view = new View(Set.of(), Map.of());
 
-    /** {@code reset} does the work of {@link #rejoin}, and {@code sender} sends the pings. */
-    HazelcastMember(
-            HazelcastInstance hazelcast, Function<List<InetSocketAddress>, CompletionStage<?>> reset, Executor sender) {
+    /** {@code reset} completes when the member may be reset. */
+    HazelcastMember(HazelcastInstance hazelcast, CompletionStage<MemberReset> reset) {
+        // Has a thread only while pings are sent
+        Executor sender = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> Questions.daemon("membership-ping", task));
         this.cluster = hazelcast.getCluster();
         this.self = process(cluster.getLocalMember());
         this.state = new MemberState(hazelcast);
@@ -132,7 +143,7 @@ final class HazelcastMember implements LocalMember {
 
     @Override
     public CompletionStage<?> rejoin(List<InetSocketAddress> listed) {
-        return reset.apply(listed);
+        return reset.thenCompose(allowed -> allowed.rejoin(listed));
     }
 
     /** Runs at the member that is asked. */

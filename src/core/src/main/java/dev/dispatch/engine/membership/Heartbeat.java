@@ -21,15 +21,19 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the row of this instance, and reads those of all. One thread calls the methods that use the database; any may call the rest. */
+/**
+ * Writes the heartbeat of this instance to the database, and reads a {@link MembershipSnapshot} of all instances. Only one thread may call {@link
+ * #beat} and {@link #end}; any thread may call the other methods.
+ */
 public final class Heartbeat {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** A longer gap between two reads may have been an outage. */
+    /** A longer gap between the answers to two heartbeats may have been an outage. */
     static final Duration MAX_GAP = Duration.ofSeconds(4);
 
     private static final int SECRET_BYTES = 32;
@@ -41,7 +45,10 @@ public final class Heartbeat {
     private final FailureDetector detector;
     private final LongSupplier nanoTime;
 
-    private volatile @Nullable Snapshot latest;
+    /** The {@code nanoTime} at which the last read ended. */
+    private long answeredAt;
+
+    private volatile @Nullable MembershipSnapshot latest;
     private volatile OptionalLong failedAt = OptionalLong.empty();
     private volatile @Nullable String secret;
     private volatile List<String> hosts = List.of();
@@ -56,7 +63,7 @@ public final class Heartbeat {
     }
 
     /** What the last successful beat has read. */
-    Optional<Snapshot> latest() {
+    Optional<MembershipSnapshot> latest() {
         return Optional.ofNullable(latest);
     }
 
@@ -86,7 +93,7 @@ public final class Heartbeat {
      * @param members the processes in the view of this instance
      * @return empty if the database fails
      */
-    Optional<Snapshot> beat(Set<UUID> members) {
+    Optional<MembershipSnapshot> beat(Set<UUID> members) {
         long start = nanoTime.getAsLong();
         try {
             table.beat(self, address);
@@ -100,7 +107,7 @@ public final class Heartbeat {
         }
     }
 
-    private Snapshot read(long start, Set<UUID> members) {
+    private MembershipSnapshot read(long start, Set<UUID> members) {
         // In this order, because an instance writes its row, then reports, and then is listed
         Map<String, ClusterRow> clusters = readClusters();
         Map<UUID, MemberList> reports = table.reports();
@@ -113,25 +120,30 @@ public final class Heartbeat {
         InstanceRow mine = Optional.ofNullable(rows.get(self.process())).orElseThrow(this::rowIsGone);
         MemberList list = own(clusters).list();
         long now = nanoTime.getAsLong();
-        long answersSince = noticeGaps(list, mine, now);
+        long answersSince = detectOutage(list, mine, now);
+        answeredAt = now;
         Set<UUID> dead = new HashSet<>(detector.findDead(all, mine, members, now));
         dead.addAll(detector.findStopped(list.processes(), rows.keySet(), now));
 
-        Rivals rivals = new Rivals(clusters, all, dead);
-        rivals.evictDead(mine, table);
-        all.stream()
-                .filter(row -> dead.contains(row.process()) && !rivals.isListed(row))
-                .forEach(row -> table.delete(row.process(), row.seenAt()));
-        reports.keySet().stream()
-                .filter(process -> all.stream().map(InstanceRow::process).noneMatch(process::equals))
+        CompetingClusters competitors = new CompetingClusters(clusters, all, dead);
+        competitors.evictDead(mine, table);
+        deleteLeftovers(all, reports.keySet(), row -> dead.contains(row.process()) && !competitors.isListed(row));
+        return new MembershipSnapshot(
+                self.process(), start, answersSince, list, rows, reports, dead, competitors.aheadOf(mine));
+    }
+
+    /** Deletes what crashed instances have left behind: their rows first, and their reports in a later heartbeat. */
+    private void deleteLeftovers(List<InstanceRow> rows, Set<UUID> reporters, Predicate<InstanceRow> isObsolete) {
+        rows.stream().filter(isObsolete).forEach(row -> table.delete(row.process(), row.seenAt()));
+        reporters.stream()
+                .filter(process -> rows.stream().map(InstanceRow::process).noneMatch(process::equals))
                 .sorted()
                 .forEach(table::deleteReport);
-        return new Snapshot(self.process(), start, answersSince, list, rows, reports, dead, rivals.of(mine));
     }
 
     /** Tells the detector if the database was away, or has lost rows. Returns the time since which it has answered. */
-    private long noticeGaps(MemberList list, InstanceRow mine, long now) {
-        Snapshot last = latest;
+    private long detectOutage(MemberList list, InstanceRow mine, long now) {
+        MembershipSnapshot last = latest;
         if (last == null) {
             return now;
         }
@@ -139,14 +151,14 @@ public final class Heartbeat {
         if (list.epoch() < last.list().epoch() || mine.startedAt() != startedAt) {
             detector.expectRows(last.rows().keySet(), now);
         }
-        if (failedAt.isPresent() || now - last.readAt() > MAX_GAP.toNanos()) {
+        if (failedAt.isPresent() || now - answeredAt > MAX_GAP.toNanos()) {
             detector.reset();
             return now;
         }
         return last.answersSince();
     }
 
-    /** Gives this cluster a row and a secret first, unless it has them. */
+    /** Reads the rows of all clusters. Creates the row and the secret of this cluster if they are missing. */
     private Map<String, ClusterRow> readClusters() {
         Map<String, ClusterRow> clusters = table.clusters();
         ClusterRow own = clusters.get(self.cluster());

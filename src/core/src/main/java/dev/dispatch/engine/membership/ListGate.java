@@ -1,7 +1,7 @@
 package dev.dispatch.engine.membership;
 
-import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.cluster.PermitSource;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.membership.LocalMember.Peer;
 import dev.dispatch.engine.store.MemberList;
@@ -20,42 +20,51 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gate of an instance with a store. It is open while the instance is on the member list, sees all listed members, and has read the list since
- * its last freeze. After the loss of a member, only a new epoch opens it again. Thread-safe, and never blocks.
+ * Derives the permit of this instance from the member list and the view. The permit is granted while the instance is listed, sees all
+ * listed members, and has read the list since its last freeze. After the loss of a member, only a new epoch grants it again.
+ *
+ * <p>Otherwise the permit is pending at first, so that calls wait during a quick failover. It is denied when the {@link DenialTimer}
+ * expires, or at once after an eviction. Thread-safe, and never blocks.
  */
-public final class ListGate implements Gate {
-    /** After such a freeze, a new instance may have taken this one for dead. A shorter one and a heartbeat fit into a watch. */
-    private static final Duration LONG_FREEZE = FailureDetector.WATCH.minusMillis(2_500);
+public final class ListGate implements PermitSource {
+    /**
+     * After a longer freeze, even the only member must read the list, because a new instance may have taken it for dead. After a
+     * shorter freeze, its next heartbeat arrives before the other instance has watched long enough.
+     */
+    private static final Duration MAX_FREEZE_ALONE = FailureDetector.MIN_OBSERVATION.minusMillis(2_500);
 
-    private static final long CLOSED_STEP_MILLIS = 250;
+    private static final long WAITING_STEP_MILLIS = 250;
     private static final Permit LEFT = Permit.denied("This instance has left its cluster");
     private static final Logger log = LoggerFactory.getLogger(ListGate.class);
 
-    /** A permit, which holds while the view is the same, and at most until a {@code nanoTime}. */
+    /**
+     * The cached permit. It is valid while the view is the same. {@link #step} renews it well before {@code expiresAt}, so an expired
+     * decision shows that this process was frozen.
+     */
     private record Decision(Permit permit, Map<UUID, Peer> view, long expiresAt) {}
 
     private final UUID self;
     private final LocalMember member;
-    private final Denials denials;
+    private final DenialMessages messages;
     private final LongSupplier nanoTime;
     private final Runnable beatNow;
     private final ExpectedMembers expected = new ExpectedMembers();
     private final DenialTimer timer = new DenialTimer();
-    private final PingRounds pings = new PingRounds(this::pingAll);
+    private final PingCoalescer pings = new PingCoalescer(this::pingAll);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /** After such a freeze, the other members may have removed this one. */
-    private final Duration freeze;
+    /** After a longer freeze, the other members may have removed this one. */
+    private final Duration maxFreeze;
 
     private volatile Decision decision;
 
     /** Null until the database has answered. */
-    private @Nullable Snapshot snapshot;
+    private @Nullable MembershipSnapshot snapshot;
 
     /** The end of the last freeze, or the start. */
     private long wokeAt;
 
-    /** See {@link Permit#since}; 0 from a loss until the gate opens. */
+    /** See {@link Permit#since}; 0 from a loss until the permit is granted again. */
     private long since;
 
     private boolean hasLoss;
@@ -65,30 +74,30 @@ public final class ListGate implements Gate {
     private boolean hasLeft;
 
     /**
-     * Creates a closed gate.
+     * Begins with a pending permit.
      *
-     * @param isDiscovered whether instances find each other by the database, for the advice in messages
-     * @param beatNow has {@link ListUpdater#step} called soon
+     * @param usesDatabaseDiscovery whether instances find each other by the database, for the advice in messages
+     * @param beatNow wakes the thread that calls {@link ListUpdater#step}
      */
     public ListGate(
             UUID self,
             LocalMember member,
             Duration failureDetection,
-            boolean isDiscovered,
+            boolean usesDatabaseDiscovery,
             LongSupplier nanoTime,
             Runnable beatNow) {
         this.self = self;
         this.member = member;
-        this.denials = new Denials(isDiscovered);
+        this.messages = new DenialMessages(usesDatabaseDiscovery);
         this.nanoTime = nanoTime;
         this.beatNow = beatNow;
         // The others count from the last heartbeat of the member. Half a second is reserve
         Duration unnoticed =
                 failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
-        this.freeze = Collections.min(List.of(unnoticed, LONG_FREEZE));
+        this.maxFreeze = Collections.min(List.of(unnoticed, MAX_FREEZE_ALONE));
         wokeAt = nanoTime.getAsLong();
         timer.restart(wokeAt);
-        decision = new Decision(Permit.PENDING, Map.of(), wokeAt + freeze.toNanos());
+        decision = new Decision(Permit.PENDING, Map.of(), wokeAt + maxFreeze.toNanos());
     }
 
     @Override
@@ -100,9 +109,9 @@ public final class ListGate implements Gate {
                 : update(() -> {});
     }
 
-    /** Notices the passing of time. Returns the longest pause until the next call, in milliseconds. */
+    /** Renews the decision. Returns the longest pause until the next call, in milliseconds. */
     public long step() {
-        return update(() -> {}).isGranted() ? freeze.toMillis() / 4 : CLOSED_STEP_MILLIS;
+        return update(() -> {}).isGranted() ? maxFreeze.toMillis() / 4 : WAITING_STEP_MILLIS;
     }
 
     @Override
@@ -121,7 +130,7 @@ public final class ListGate implements Gate {
     }
 
     /** Learns what a heartbeat has read. Ignores a list that went back in time. */
-    void accept(Snapshot read) {
+    void accept(MembershipSnapshot read) {
         update(() -> {
             MemberList known = expected.list();
             MemberList stored = read.list();
@@ -142,7 +151,7 @@ public final class ListGate implements Gate {
         update(() -> expected.report(reported));
     }
 
-    /** Keeps the gate closed until {@link #endRejoin}. */
+    /** Withholds the permit until {@link #endRejoin}. */
     void beginRejoin() {
         update(() -> isRejoining = true);
     }
@@ -163,11 +172,11 @@ public final class ListGate implements Gate {
     }
 
     /** The side of this instance; empty while it rejoins, because its view means nothing then. */
-    synchronized Optional<Side> side(Snapshot read) {
-        return isRejoining ? Optional.empty() : Optional.of(new Side(read, decision.view(), expected.lite()));
+    synchronized Optional<ClusterSide> side(MembershipSnapshot read) {
+        return isRejoining ? Optional.empty() : Optional.of(new ClusterSide(read, decision.view(), expected.lite()));
     }
 
-    /** Whether the gate waits for a new epoch, because a member is missing. */
+    /** Whether this instance waits for a new epoch, because a member is missing. */
     synchronized boolean hasLoss() {
         return hasLoss;
     }
@@ -185,13 +194,14 @@ public final class ListGate implements Gate {
             before = decision.permit();
             long now = nanoTime.getAsLong();
             Map<UUID, Peer> view = member.view();
-            noticeEvents(view, now);
-            noticeLoss(view); // before a new list forgets the member
+            detectFreezeOrViewChange(view, now);
+            detectLoss(view); // before a new list forgets the member
             change.run();
-            noticeLoss(view);
+            detectLoss(view);
+            // Only a listed instance gets data, so an unlisted one with data was evicted
             isEvicted |= !isRejoining && !expected.list().contains(self) && view.containsValue(new Peer(self, true));
             after = decide(before, view, now);
-            decision = new Decision(after, view, now + (view.size() > 1 ? freeze : LONG_FREEZE).toNanos());
+            decision = new Decision(after, view, now + (view.size() > 1 ? maxFreeze : MAX_FREEZE_ALONE).toNanos());
         }
         if (!after.equals(before)) {
             listeners.forEach(Runnable::run);
@@ -199,8 +209,8 @@ public final class ListGate implements Gate {
         return after;
     }
 
-    /** Has the list read at once after a freeze or a change of the view. */
-    private void noticeEvents(Map<UUID, Peer> view, long now) {
+    /** Triggers a read of the list after a freeze or a change of the view. */
+    private void detectFreezeOrViewChange(Map<UUID, Peer> view, long now) {
         if (now - decision.expiresAt() > 0) {
             wokeAt = now;
             timer.restart(now);
@@ -212,15 +222,16 @@ public final class ListGate implements Gate {
         }
     }
 
-    private void noticeLoss(Map<UUID, Peer> view) {
-        if (!expected.see(view)) {
+    private void detectLoss(Map<UUID, Peer> view) {
+        expected.observe(view);
+        if (!expected.areAllIn(view)) {
             hasLoss = true;
             since = 0;
         }
     }
 
-    /** Whether nothing has happened that the list must decide. An instance that is about to be listed can be intact, too. */
-    private boolean isIntact() {
+    /** Whether no loss, freeze or eviction is unresolved. This can also hold for a new instance that is not listed yet. */
+    private boolean isInSync() {
         return !hasLoss
                 && !isEvicted
                 && !isRejoining
@@ -230,16 +241,16 @@ public final class ListGate implements Gate {
     }
 
     private Permit decide(Permit before, Map<UUID, Peer> view, long now) {
-        if (isIntact() && expected.list().contains(self)) {
+        if (isInSync() && expected.list().contains(self)) {
             return grant(before);
         }
         if (hasLeft || (member.isLeaving() && view.size() <= 1)) {
             return LEFT;
         }
         if (isEvicted) {
-            return deny(before, Denials.EVICTED);
+            return deny(before, DenialMessages.EVICTED);
         }
-        Side side = snapshot == null ? null : new Side(snapshot, view, expected.lite());
+        ClusterSide side = snapshot == null ? null : new ClusterSide(snapshot, view, expected.lite());
         boolean isFresh = snapshot != null && now - snapshot.readAt() < Heartbeat.MAX_GAP.toNanos();
         if (before.isGranted()) {
             timer.restart(now);
@@ -247,7 +258,9 @@ public final class ListGate implements Gate {
         if (isRejoining || !timer.hasExpired(isFresh ? side : null, now)) {
             return before.isDenied() ? before : Permit.PENDING;
         }
-        return deny(before, side != null && isFresh ? denials.explain(side, hasActed) : Denials.withoutDatabase(side));
+        return deny(
+                before,
+                side != null && isFresh ? messages.explain(side, hasActed) : DenialMessages.withoutDatabase(side));
     }
 
     private Permit grant(Permit before) {
@@ -295,11 +308,14 @@ public final class ListGate implements Gate {
                 .toList();
     }
 
-    /** Answers the ping of a process. Epochs do not matter, because an outage can begin before all instances have read a join. */
+    /**
+     * Answers a ping: whether this instance is in sync, and sees the sender. It does not compare epochs, because the database can fail before
+     * all instances have read the epoch of a join.
+     */
     public boolean actsWith(UUID process) {
         var unused = permit();
         synchronized (this) {
-            return isIntact() && Side.processes(decision.view()).contains(process);
+            return isInSync() && ClusterSide.processes(decision.view()).contains(process);
         }
     }
 }

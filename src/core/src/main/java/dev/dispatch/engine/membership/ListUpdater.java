@@ -15,9 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the member list in step with the cluster. Each instance reports the members of its {@link Side} in the database. When all of them have
- * reported the same members in one epoch, a compare-and-set makes these the next list. A view alone proves nothing, because it shrinks by one
- * member at a time. Not thread-safe.
+ * Changes the member list when members join or are lost. Each instance reports the members of its {@link ClusterSide} in the database. When all
+ * of them have reported the same members in one epoch, a compare-and-set makes these members the next list.
+ *
+ * <p>The view of one instance would not suffice. Hazelcast removes members one at a time, so after a split a view can still contain
+ * members of the other side. Not thread-safe.
  */
 public final class ListUpdater {
     private static final long MIN_PAUSE_MILLIS = 25;
@@ -25,7 +27,7 @@ public final class ListUpdater {
 
     private final UUID self;
     private final Heartbeat heartbeat;
-    private final ListGate gate;
+    private final ListGate permits;
     private final LocalMember member;
     private final Rejoiner rejoiner;
     private final int minimum;
@@ -37,31 +39,31 @@ public final class ListUpdater {
     private Set<UUID> view = Set.of();
     private boolean hadLoss;
 
-    /** Since when the database has had this list, not counting the time before a loss. */
-    private long standsSince;
+    /** When the list last changed, or this instance noticed a loss. The wait of a minority counts from this time. */
+    private long unchangedSince;
 
     /** When the list, the view or the report of this instance last changed. */
     private long changedAt;
 
     /** {@code minimum} instances with data are needed to act. */
-    public ListUpdater(Heartbeat heartbeat, ListGate gate, LocalMember member, int minimum, LongSupplier nanoTime) {
+    public ListUpdater(Heartbeat heartbeat, ListGate permits, LocalMember member, int minimum, LongSupplier nanoTime) {
         this.self = heartbeat.self.process();
         this.heartbeat = heartbeat;
-        this.gate = gate;
+        this.permits = permits;
         this.member = member;
-        this.rejoiner = new Rejoiner(gate, member, nanoTime);
+        this.rejoiner = new Rejoiner(permits, member, nanoTime);
         this.minimum = minimum;
         this.nanoTime = nanoTime;
-        standsSince = changedAt = nanoTime.getAsLong();
+        unchangedSince = changedAt = nanoTime.getAsLong();
     }
 
     /** Writes a heartbeat, reads the list, and changes it if that is due. Blocks. Returns the pause until the next call, in milliseconds. */
     public long step() {
-        Optional<Snapshot> read = heartbeat.beat(Side.processes(member.view()));
-        read.ifPresent(gate::accept);
-        // In this order, so that the standstill counts from each loss that the side shows
-        Side side = read.flatMap(gate::side).orElse(null);
-        noticeChanges(read.map(Snapshot::list).orElse(list));
+        Optional<MembershipSnapshot> read = heartbeat.beat(ClusterSide.processes(member.view()));
+        read.ifPresent(permits::accept);
+        // In this order, so that the wait of a minority counts from each loss that the side shows
+        ClusterSide side = read.flatMap(permits::side).orElse(null);
+        trackChanges(read.map(MembershipSnapshot::list).orElse(list));
         try {
             if (read.isPresent() && update(read.get(), side)) {
                 return 0;
@@ -69,7 +71,8 @@ public final class ListUpdater {
         } catch (StoreException e) {
             log.debug("Could not change the member list; retrying", e); // the store warns
         }
-        boolean isSettled = gate.permit().isGranted()
+        // Polls quickly after a change, and backs off to the interval of the heartbeat
+        boolean isSettled = permits.permit().isGranted()
                 && view.equals(list.processes())
                 && read.filter(this::hasReports).isEmpty();
         long interval = Heartbeat.INTERVAL.toMillis();
@@ -77,12 +80,12 @@ public final class ListUpdater {
         return isSettled ? interval : Math.min(interval, Math.max(MIN_PAUSE_MILLIS, waited / 4));
     }
 
-    private void noticeChanges(MemberList stored) {
+    private void trackChanges(MemberList stored) {
         long now = nanoTime.getAsLong();
-        Set<UUID> present = Side.processes(member.view());
-        boolean hasLoss = gate.hasLoss();
+        Set<UUID> present = ClusterSide.processes(member.view());
+        boolean hasLoss = permits.hasLoss();
         if (!stored.equals(list) || hasLoss != hadLoss) {
-            standsSince = changedAt = now;
+            unchangedSince = changedAt = now;
         } else if (!present.equals(view)) {
             changedAt = now;
         }
@@ -92,37 +95,43 @@ public final class ListUpdater {
     }
 
     /** Returns whether it has tried to write a list. {@code side} is null during a rejoin. */
-    private boolean update(Snapshot read, @Nullable Side side) {
-        if (!read.list().equals(gate.list())) {
-            return restore(read, gate.list());
+    private boolean update(MembershipSnapshot read, @Nullable ClusterSide side) {
+        if (!read.list().equals(permits.list())) {
+            return restore(read, permits.list());
         }
         if (side == null || rejoiner.rejoinIfNeeded(side) || !needsNewList(side)) {
             report(read, Map.of());
             return false;
         }
-        report(read, side.members());
-        if (member.isLeaving() || !side.unconfirmed().isEmpty() || !hasStoodStill(read, side.delay(minimum))) {
+        report(read, side.proposal());
+        if (member.isLeaving() || !side.unconfirmed().isEmpty() || !isUnchangedFor(read, side.takeoverDelay(minimum))) {
             return false;
         }
-        replace(read, read.list().next(Side.processes(side.members())));
+        replace(read, read.list().next(ClusterSide.processes(side.proposal())));
         return true;
     }
 
-    /** The same processes need a new epoch if one of them has lost a member that might have been listed. */
-    private boolean needsNewList(Side side) {
-        Set<UUID> members = Side.processes(side.members());
+    /**
+     * A loss needs a new epoch even if the processes stay the same, as when a new member vanishes after it was reported. Perhaps only one
+     * instance has seen that loss, so each instance also answers the report of another one.
+     */
+    private boolean needsNewList(ClusterSide side) {
+        Set<UUID> members = ClusterSide.processes(side.proposal());
         return members.contains(self) && (!members.equals(list.processes()) || hadLoss || hasReports(side.snapshot()));
     }
 
-    private boolean hasReports(Snapshot read) {
+    private boolean hasReports(MembershipSnapshot read) {
         return read.list().processes().stream()
                 .anyMatch(process -> !read.reportOf(process).isEmpty());
     }
 
-    /** Reports these members; none withdraw an earlier report. Each instance keeps a row, by which others know its version. */
-    private void report(Snapshot read, Map<UUID, Peer> members) {
-        gate.expect(members);
-        Set<UUID> processes = Side.processes(members);
+    /**
+     * Reports these members. An empty report withdraws an earlier one. Even an instance with nothing to report writes a row, because the
+     * others take an instance without one for an older version.
+     */
+    private void report(MembershipSnapshot read, Map<UUID, Peer> members) {
+        permits.expect(members);
+        Set<UUID> processes = ClusterSide.processes(members);
         if (!read.reportOf(self).equals(processes) || !read.reports().containsKey(self)) {
             heartbeat.table.report(self, new MemberList(read.list().epoch(), processes));
             changedAt = nanoTime.getAsLong();
@@ -130,16 +139,18 @@ public final class ListUpdater {
     }
 
     /**
-     * Writes the known list under a higher epoch, because the database went back in time. Other instances may have begun to act on that database.
-     * An instance that does not act must not evict them. It waits for one that does, and in the end raises only the epoch.
+     * Repairs the list after the database went back in time, by writing the known list under a higher epoch.
+     *
+     * <p>New instances may have begun to act on the restored database. Only an instance with a permit may evict them. An instance without a
+     * permit waits for such an instance. If none comes, it keeps the stored members and raises only the epoch.
      */
-    private boolean restore(Snapshot read, MemberList known) {
-        boolean prevails = gate.permit().isGranted()
+    private boolean restore(MembershipSnapshot read, MemberList known) {
+        boolean mayOverwrite = permits.permit().isGranted()
                 || read.livingOutside(known.processes()).isEmpty();
-        if (!prevails && !hasStoodStill(read, Side.STANDSTILL)) {
+        if (!mayOverwrite && !isUnchangedFor(read, ClusterSide.MINORITY_DELAY)) {
             return false;
         }
-        replace(read, known.next((prevails ? known : read.list()).processes()));
+        replace(read, known.next((mayOverwrite ? known : read.list()).processes()));
         log.warn(
                 "{} has lost the member list, as after a restore or a failover; writing it again",
                 heartbeat.table.place());
@@ -147,12 +158,12 @@ public final class ListUpdater {
     }
 
     /** Time in which the database did not answer does not count, because no other side could change the list then. */
-    private boolean hasStoodStill(Snapshot read, Duration time) {
+    private boolean isUnchangedFor(MembershipSnapshot read, Duration time) {
         return time.isZero()
-                || Math.min(read.readAt() - standsSince, read.readAt() - read.answersSince()) >= time.toNanos();
+                || Math.min(read.readAt() - unchangedSince, read.readAt() - read.answersSince()) >= time.toNanos();
     }
 
-    private void replace(Snapshot read, MemberList next) {
+    private void replace(MembershipSnapshot read, MemberList next) {
         heartbeat.table.compareAndSet(heartbeat.self.cluster(), read.list().epoch(), next);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
-/** The member of this instance: that of Hazelcast, or of a simulation. No method blocks. */
+/** What the rules of this package need from the Hazelcast member of this instance. Simulations implement it, too. No method blocks. */
 public interface LocalMember {
     /** A member of the view. A lite member holds no data. */
     record Peer(UUID process, boolean holdsData) {}

@@ -245,6 +245,21 @@ class MemberListTests {
     }
 
     @Test
+    void slowDatabaseDoesNotPreventATakeover() {
+        b.isFrozen = c.isFrozen = true;
+        together(a);
+        a.latencyMillis = 2_000;
+        cluster.run(20_000);
+        assertThat(a.acts()).as("the survivor of a majority").isTrue();
+
+        a.isFrozen = true;
+        Node d = cluster.start();
+        d.latencyMillis = 2_000;
+        cluster.run(25_000);
+        assertThat(d.acts()).as("a new instance after a crash of all").isTrue();
+    }
+
+    @Test
     void instanceWaitsForAnOlderVersionAndSaysSo() {
         all.forEach(node -> node.isFrozen = true);
         cluster.sql.execute("DELETE FROM dispatch_views");
@@ -258,19 +273,19 @@ class MemberListTests {
     }
 
     @Test
-    void memberWithARivalOrWithoutThisStoreIsNotListedAndDelaysNobody() {
+    void memberWithACompetitorOrWithoutThisStoreIsNotListedAndDelaysNobody() {
         cluster.start("billing", "invoices");
         cluster.run(100);
-        Node rivaled = cluster.start("shop", "items", "invoices");
+        Node competing = cluster.start("shop", "items", "invoices");
         Node foreign = cluster.start();
         foreign.lacksDatabase = true;
         Node d = cluster.start();
         stop(c);
-        together(a, b, rivaled, foreign, d);
+        together(a, b, competing, foreign, d);
         cluster.run(300);
         assertThat(cluster.listed()).containsExactly(a, b, d);
         cluster.run(3_000);
-        assertThat(rivaled.permit().reason()).contains("the cluster billing at host-3");
+        assertThat(competing.permit().reason()).contains("the cluster billing at host-3");
         together(a, b, d);
         assertThat(a.acts()).isTrue();
     }

@@ -32,9 +32,10 @@ final class ScriptedCluster implements AutoCloseable {
     private final List<Node> nodes = new ArrayList<>();
     private long millis = 1_000_000;
     private int ids;
+    private long nextLatencyMillis;
 
     final JdbcTemplate sql = new JdbcTemplate(database);
-    final ClockedInstanceTable table = new ClockedInstanceTable(database, () -> millis);
+    final ClockedInstanceTable table = new ClockedInstanceTable(database, this::databaseTime);
     int minimum = 1;
 
     /** An instance on a host of its own. It takes data as soon as it has its permit, unless it stays lite. */
@@ -55,6 +56,7 @@ final class ScriptedCluster implements AutoCloseable {
         boolean isLeaving;
         int rejoins;
         int beats;
+        long latencyMillis;
 
         private Node(String cluster, Set<String> kinds) {
             LongSupplier nanoTime = () -> TimeUnit.MILLISECONDS.toNanos(millis);
@@ -79,7 +81,9 @@ final class ScriptedCluster implements AutoCloseable {
         void beat() {
             beats++;
             table.isAway = lacksDatabase;
-            beatAt = millis + updater.step();
+            nextLatencyMillis = latencyMillis;
+            long pause = updater.step();
+            beatAt = millis + pause;
             table.isAway = false;
         }
 
@@ -126,6 +130,12 @@ final class ScriptedCluster implements AutoCloseable {
             }
             return CompletableFuture.completedStage(true);
         }
+    }
+
+    private long databaseTime() {
+        millis += nextLatencyMillis;
+        nextLatencyMillis = 0;
+        return millis;
     }
 
     Node start() {

@@ -47,10 +47,10 @@ final class DatabaseAddresses extends TcpIpConfig {
         }
         Stream<List<String>> targets = Stream.concat(
                 Stream.of(getMembers().stream().map(MemberAddresses::host).toList()),
-                MemberConfig.ELSEWHERE.stream().map(List::of));
+                MemberNetwork.DEFAULT_ROUTE_TARGETS.stream().map(List::of));
         return Stream.concat(towardsDatabase.stream(), targets.flatMap(hosts -> addressTowards.apply(hosts).stream()))
                 .filter(address -> !address.isLoopbackAddress())
-                .min(MemberConfig.WIDEST_SCOPE_FIRST)
+                .min(MemberNetwork.WIDEST_SCOPE_FIRST)
                 .orElse(InetAddress.getLoopbackAddress());
     }
 

@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Cuts three waits out of a failover of Hazelcast 5.7. With a member list, no instance acts until its side has a new view.
+ * Removes frozen and cut-off members sooner than Hazelcast 5.7 would. It runs only with a member list, where no instance acts until its side
+ * has a new view. It shortens three waits:
  *
  * <ul>
  *   <li>Hazelcast looks for silent members only once a second.
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  *       are lost one after the other.
  * </ul>
  *
- * <p>It repeats each suspicion, so it also does the work of {@link RepeatedSuspicion}.
+ * <p>It repeats each suspicion, so it also does the work of {@link SilentMemberCheck}.
  */
 final class FastFailover implements Runnable {
 
@@ -45,7 +46,7 @@ final class FastFailover implements Runnable {
         if (cluster == null || !cluster.isJoined()) { // null while the node is constructed
             return;
         }
-        Set<Member> silent = RepeatedSuspicion.silentMembers(node);
+        Set<Member> silent = SilentMemberCheck.silentMembers(node);
         if (!hasPaused()) { // in this order, as the process can pause at any line
             silent.forEach(member -> cluster.suspectMember(member, "it is silent", true));
         }

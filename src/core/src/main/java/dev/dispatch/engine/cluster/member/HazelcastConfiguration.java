@@ -27,7 +27,7 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class HazelcastConfiguration {
     /** How long a member asks to join a cluster that admits no members. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -62,8 +62,8 @@ class HazelcastConfiguration {
                 logging.setLogLevel("com.hazelcast.internal.server.tcp", LogLevel.OFF);
             }
         }));
-        HazelcastInstance hazelcast =
-                join(config, () -> new MemberContext(tls.getIfAvailable(), directory.getIfAvailable()), PATIENCE);
+        HazelcastInstance hazelcast = join(
+                config, () -> new MemberNodeContext(tls.getIfAvailable(), directory.getIfAvailable()), JOIN_TIMEOUT);
         if (properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE) {
             PortCheck.require(hazelcast);
         }
@@ -81,13 +81,13 @@ class HazelcastConfiguration {
      * Joins the cluster, and asks again while it admits no members: one side of a split admits none while it merges with the
      * other. Hazelcast ends a member that is not admitted.
      *
-     * @throws StartRefusedException if the cluster still admits none after {@code patience}
+     * @throws StartRefusedException if the cluster still admits none after {@code timeout}
      */
-    static HazelcastInstance join(Config config, Supplier<MemberContext> contexts, Duration patience) {
+    static HazelcastInstance join(Config config, Supplier<MemberNodeContext> contexts, Duration timeout) {
         long start = System.nanoTime();
         while (true) {
             ProcessShutdown.requireNone();
-            MemberContext context = contexts.get();
+            MemberNodeContext context = contexts.get();
             try {
                 return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(), context);
             } catch (IllegalStateException e) {
@@ -104,7 +104,7 @@ class HazelcastConfiguration {
                     throw e;
                 }
             }
-            if (System.nanoTime() - start > patience.toNanos()) {
+            if (System.nanoTime() - start > timeout.toNanos()) {
                 throw new StartRefusedException(Terms.of(
                                 "Cluster %s admits no instances, such as while two sides of a split merge; start again later")
                         .formatted(config.getClusterName()));

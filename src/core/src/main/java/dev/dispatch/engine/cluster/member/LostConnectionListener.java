@@ -11,7 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Suspects a member as soon as its connection is lost and its port accepts no new one.
+ * Detects a killed member at once: it suspects a member whose connection is lost and whose port accepts no new one. The master, which is the
+ * oldest member, removes a member that it suspects. If the master itself is suspected, the next oldest member takes its place.
  *
  * <p>Hazelcast 5.7 ignores failed connection attempts that were made to transmit a packet, and makes one attempt at a time. On a
  * busy cluster, a host whose address had vanished was therefore suspected either after 0.1 s or, by the heartbeat timeout, after
@@ -26,7 +27,7 @@ record LostConnectionListener(Node node, Predicate<Address> probe) implements Co
     private static final long MAX_BACKOFF_MILLIS = 1_600;
 
     LostConnectionListener(Node node) {
-        this(node, address -> ReachabilityJoiner.isReachable(address, TIMEOUT_MILLIS));
+        this(node, address -> Probes.isReachable(address, TIMEOUT_MILLIS));
     }
 
     @Override

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /** Where to search for other members. Names are resolved anew before each search. Thread-safe. */
 public class MemberAddresses extends TcpIpConfig {
     /** How long a start waits for names that cannot be resolved. A JVM remembers a failed lookup for 10 s, unless it is told otherwise. */
-    static final Duration PATIENCE =
+    static final Duration LOOKUP_TIMEOUT =
             Duration.ofSeconds("1".equals(Security.getProperty("networkaddress.cache.negative.ttl")) ? 15 : 25);
 
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
@@ -59,16 +59,16 @@ public class MemberAddresses extends TcpIpConfig {
     }
 
     /**
-     * Waits until all names are known: after one failed lookup, a member would start a cluster of its own. After {@code patience} it does,
+     * Waits until all names are known: after one failed lookup, a member would start a cluster of its own. After {@code timeout} it does,
      * because the other members may never have run.
      *
      * @throws StartRefusedException if an address is invalid, or if the name of a headless service is still unknown, which includes
      *     this member
      */
-    void awaitNames(Duration patience) {
+    void awaitNames(Duration timeout) {
         long start = System.nanoTime();
         getMembers();
-        while (!unknown.isEmpty() && System.nanoTime() - start < patience.toNanos()) {
+        while (!unknown.isEmpty() && System.nanoTime() - start < timeout.toNanos()) {
             LockSupport.parkNanos(LOOKUP_INTERVAL.toNanos());
             ProcessShutdown.requireNone();
             getMembers();

@@ -1,29 +1,18 @@
 package dev.dispatch.engine.cluster.member;
 
-import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
-import com.hazelcast.config.ServerSocketEndpointConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Cluster;
-import dev.dispatch.engine.settings.InvalidSettingsException;
-import dev.dispatch.engine.settings.ListenAddress;
 import dev.dispatch.engine.settings.StoreLocation;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the Hazelcast configuration of a member. Most values were found by experiment. */
@@ -56,16 +45,6 @@ public final class MemberConfig {
 
     private static final int PARTITIONS = 53;
 
-    /** Addresses that belong to nobody (RFC 5737, RFC 3849), so their routes are the default routes. */
-    static final List<String> ELSEWHERE = List.of("192.0.2.1", "2001:db8::1");
-
-    /**
-     * Orders addresses by how far they reach. A link-local address ends at the next router: on EKS with IPv6, each pod has one for
-     * outgoing IPv4 connections, which other nodes cannot reach.
-     */
-    static final Comparator<InetAddress> WIDEST_SCOPE_FIRST =
-            Comparator.comparing(InetAddress::isLoopbackAddress).thenComparing(InetAddress::isLinkLocalAddress);
-
     private MemberConfig() {}
 
     static Config of(DispatchProperties properties, @Nullable Directory directory) {
@@ -75,33 +54,10 @@ public final class MemberConfig {
         config.setClusterName(cluster.name());
         config.getMemberAttributeConfig()
                 .setAttribute(PROCESS, UUID.randomUUID().toString());
-        shared(properties).forEach(config.getMemberAttributeConfig()::setAttribute);
-        // By default, a frozen member is lost only after 60 s
-        config.setProperty("hazelcast.heartbeat.interval.seconds", "" + HEARTBEAT_INTERVAL.toSeconds());
-        config.setProperty(
-                "hazelcast.max.no.heartbeat.seconds",
-                "" + cluster.failureDetection().toSeconds());
-        // If two members cannot reach each other, the oldest removes one of them, after about 8 s. Not by default
-        config.setProperty("hazelcast.partial.member.disconnection.resolution.heartbeat.count", "3");
-        // A migration to a member that is out of reach blocks the other migrations for 300 s by default
-        config.setProperty("hazelcast.partition.migration.timeout", "10");
-        // A roster takes no turns while it is copied, and copies slow each other down. After a crash with ten million
-        // workers, the latest turn was 2.9 s late, and 3.5 s with the default of 10
-        config.setProperty("hazelcast.partition.max.parallel.migrations", "2");
-        // Repairs of backups that have missed a change; otherwise the limit above would apply
-        config.setProperty("hazelcast.partition.max.parallel.replications", "10");
-        // With the defaults 3 and 10 s, a member whose address has vanished is lost only after 20 to 50 s
-        config.setProperty("hazelcast.connection.monitor.max.faults", "1");
-        config.setProperty("hazelcast.socket.connect.timeout.seconds", "1");
-        // The halves of a split cluster merge within 15 s; the defaults are 300 s and 120 s
-        config.setProperty("hazelcast.merge.first.run.delay.seconds", "" + MERGE_DELAY.toSeconds());
-        config.setProperty("hazelcast.merge.next.run.delay.seconds", "" + MERGE_DELAY.toSeconds());
-        // The master lets a new member join at once instead of waiting 5 s for others
-        config.setProperty("hazelcast.wait.seconds.before.join", "0");
-        // Spring shuts the member down, after the web server
-        config.setProperty("hazelcast.shutdownhook.enabled", "false");
-        // A member must leave within 30 s; the default is 600 s
-        config.setProperty("hazelcast.graceful.shutdown.max.wait", "30");
+        sharedSettings(properties).forEach(config.getMemberAttributeConfig()::setAttribute);
+        configureFailureDetection(config, cluster);
+        configureMigrations(config);
+        configureJoinAndShutdown(config);
         // On loopback, multicast packets would otherwise leave by the default route
         config.setProperty("hazelcast.multicast.socket.set.interface", "true");
         // The cost of finding due turns grows with the partitions; 53 still give each of 20 members two or three
@@ -126,16 +82,50 @@ public final class MemberConfig {
         config.getCRDTReplicationConfig()
                 .setReplicationPeriodMillis((int) Duration.ofHours(1).toMillis());
         config.getSerializationConfig().setJavaSerializationFilterConfig(exceptionsOnly());
-        network(config, properties, directory);
+        MemberNetwork.configure(config, properties, directory);
         if (directory != null) {
             CompactType.register(config, List.of(PortCheck.TYPE));
         }
         return config;
     }
 
-    /** The settings that must be the same at all members of a cluster, by name. Each is an attribute of the member. */
-    private static Map<String, String> shared(DispatchProperties properties) {
+    private static void configureFailureDetection(Config config, Cluster cluster) {
+        // By default, a frozen member is lost only after 60 s
+        config.setProperty("hazelcast.heartbeat.interval.seconds", "" + HEARTBEAT_INTERVAL.toSeconds());
+        config.setProperty(
+                "hazelcast.max.no.heartbeat.seconds",
+                "" + cluster.failureDetection().toSeconds());
+        // If two members cannot reach each other, the oldest removes one of them, after about 8 s. Not by default
+        config.setProperty("hazelcast.partial.member.disconnection.resolution.heartbeat.count", "3");
+        // With the defaults 3 and 10 s, a member whose address has vanished is lost only after 20 to 50 s
+        config.setProperty("hazelcast.connection.monitor.max.faults", "1");
+        config.setProperty("hazelcast.socket.connect.timeout.seconds", "1");
+    }
 
+    private static void configureMigrations(Config config) {
+        // A migration to a member that is out of reach blocks the other migrations for 300 s by default
+        config.setProperty("hazelcast.partition.migration.timeout", "10");
+        // A roster takes no turns while it is copied, and copies slow each other down. After a crash with ten million
+        // workers, the latest turn was 2.9 s late, and 3.5 s with the default of 10
+        config.setProperty("hazelcast.partition.max.parallel.migrations", "2");
+        // Repairs of backups that have missed a change; otherwise the limit above would apply
+        config.setProperty("hazelcast.partition.max.parallel.replications", "10");
+    }
+
+    private static void configureJoinAndShutdown(Config config) {
+        // The halves of a split cluster merge within 15 s; the defaults are 300 s and 120 s
+        config.setProperty("hazelcast.merge.first.run.delay.seconds", "" + MERGE_DELAY.toSeconds());
+        config.setProperty("hazelcast.merge.next.run.delay.seconds", "" + MERGE_DELAY.toSeconds());
+        // The master lets a new member join at once instead of waiting 5 s for others
+        config.setProperty("hazelcast.wait.seconds.before.join", "0");
+        // Spring shuts the member down, after the web server
+        config.setProperty("hazelcast.shutdownhook.enabled", "false");
+        // A member must leave within 30 s; the default is 600 s
+        config.setProperty("hazelcast.graceful.shutdown.max.wait", "30");
+    }
+
+    /** The settings that must be the same at all members of a cluster, by name. Each is an attribute of the member. */
+    private static Map<String, String> sharedSettings(DispatchProperties properties) {
         String store = StoreLocation.of(properties)
                 .map(location -> location.url() == null ? "sqlite" : "postgresql")
                 .orElse("none");
@@ -150,83 +140,8 @@ public final class MemberConfig {
                 store);
     }
 
-    /**
-     * An endpoint for members only. That of the simple network configuration also serves Hazelcast clients, and its connection to a
-     * process that accepts but does not answer, such as a frozen member, keeps an I/O thread busy for good: the other connections of that
-     * thread are not served, and live members are lost with the frozen one.
-     */
-    private static void network(Config config, DispatchProperties properties, @Nullable Directory directory) {
-        Cluster cluster = properties.cluster();
-        AdvancedNetworkConfig network = config.getAdvancedNetworkConfig();
-        ServerSocketEndpointConfig endpoint = new ServerSocketEndpointConfig();
-        endpoint.setPort(cluster.port()).setPortAutoIncrement(true).setPortCount(100);
-        network.setEnabled(true).setMemberEndpointConfig(endpoint);
-        JoinConfig join = network.getJoin();
-        join.getAutoDetectionConfig().setEnabled(false);
-        Supplier<Optional<InetAddress>> choice = () -> addressTowards(join);
-        switch (cluster.discovery()) {
-            case TCP, KUBERNETES -> {
-                MemberAddresses addresses = new MemberAddresses(properties);
-                addresses.awaitNames(MemberAddresses.PATIENCE);
-                join.setTcpIpConfig(addresses.setEnabled(true));
-            }
-            case DATABASE -> {
-                if (directory == null) {
-                    throw new InvalidSettingsException(
-                            "dispatch.cluster.discovery",
-                            "database",
-                            "needs the store of an application; set dispatch.store.type=application there, or else choose tcp");
-                }
-                DatabaseAddresses addresses = new DatabaseAddresses(directory);
-                join.setTcpIpConfig(addresses.setEnabled(true));
-                choice = () -> Optional.of(
-                        addresses.ownAddress(DatabaseAddresses.isInContainer(), MemberConfig::addressTowards));
-            }
-            case MULTICAST -> join.getMulticastConfig().setEnabled(true).setLoopbackModeEnabled(true);
-        }
-        // How long members that start together look for an older one before one of them starts the cluster; the default
-        // is 5 s
-        join.getTcpIpConfig().setConnectionTimeoutSeconds(1);
-        InetAddress bind = ListenAddress.bindAddress(properties);
-        Optional<InetAddress> address = bind.isAnyLocalAddress() ? choice.get() : Optional.of(bind);
-        // Interfaces would not match 127.0.1.1. Hazelcast finds the zone of an IPv6 address itself
-        address.ifPresent(own -> config.setProperty(
-                "hazelcast.local.localAddress", own.getHostAddress().replaceFirst("%.*", "")));
-    }
-
-    /**
-     * The address of this machine in the network in which {@code join} looks for other members. If no interface has the address of a member,
-     * Hazelcast would take the first one, such as that of a container engine.
-     */
     public static Optional<InetAddress> addressTowards(JoinConfig join) {
-        List<String> others = join.getMulticastConfig().isEnabled()
-                ? List.of(join.getMulticastConfig().getMulticastGroup())
-                : join.getTcpIpConfig().getMembers().stream()
-                        .map(MemberAddresses::host)
-                        .toList();
-        return addressTowards(others).or(() -> addressTowards(ELSEWHERE));
-    }
-
-    /**
-     * An address of this machine that is among the others, or else the source address of the route to the first of them that has one. Link-local
-     * or loopback only if there is no other: the name of a machine can stand for 127.0.1.1.
-     */
-    static Optional<InetAddress> addressTowards(List<String> others) {
-        Map<InetAddress, InetAddress> sources = new LinkedHashMap<>();
-        for (String other : others) {
-            // sends nothing
-            try (DatagramSocket socket = new DatagramSocket()) {
-                InetAddress address = InetAddress.getByName(other);
-                socket.connect(address, 1);
-                sources.put(address, socket.getLocalAddress());
-            } catch (IOException | UncheckedIOException e) {
-                // no route to this one
-            }
-        }
-        Stream<InetAddress> own = sources.keySet().stream().filter(address -> address.equals(sources.get(address)));
-        return Stream.concat(own, sources.values().stream())
-                .filter(address -> !address.isAnyLocalAddress())
-                .min(WIDEST_SCOPE_FIRST);
+        return MemberNetwork.addressTowards(join);
     }
 
     /** Hazelcast sends exceptions with Java serialization; Dispatch uses only Compact. */

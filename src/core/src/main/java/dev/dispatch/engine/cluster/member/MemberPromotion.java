@@ -1,12 +1,13 @@
 package dev.dispatch.engine.cluster.member;
 
+import static dev.dispatch.engine.cluster.member.HazelcastInternals.node;
+
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.MemberLeftException;
 import com.hazelcast.core.OperationTimeoutException;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.cluster.impl.operations.DemoteDataMemberOp;
@@ -19,7 +20,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Promotes the lite member, as which a member joins, to a data member, to which workers migrate; and demotes it again. */
+/**
+ * Switches the local member between its two roles. It joins as a lite member, which holds no data. After its promotion to a data member,
+ * rosters migrate to it. A drain demotes it again.
+ */
 public final class MemberPromotion {
     /** The oldest member promotes others. If it freezes meanwhile, it is lost after some seconds, and the next one is asked. */
     private static final Retry RETRY = new Retry(
@@ -92,9 +96,5 @@ public final class MemberPromotion {
         if (node.isMaster()) {
             node.partitionService.memberRemoved(member); // forgets its requests, and plans migrations anew
         }
-    }
-
-    static Node node(HazelcastInstance hazelcast) {
-        return ((HazelcastInstanceProxy) hazelcast).getOriginal().node;
     }
 }

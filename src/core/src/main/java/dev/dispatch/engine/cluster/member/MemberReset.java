@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ReflectionUtils;
 
@@ -42,17 +40,10 @@ public class MemberReset {
     private static final Logger log = LoggerFactory.getLogger(MemberReset.class);
 
     private final HazelcastInstance hazelcast;
-    private final CompletableFuture<Void> started = new CompletableFuture<>();
     private CompletableFuture<Void> latest = CompletableFuture.completedFuture(null);
 
     MemberReset(HazelcastInstance hazelcast) {
         this.hazelcast = hazelcast;
-    }
-
-    /** Resets wait for this call, because they would fail a start that is sending schemas or adding listeners. */
-    @EventListener(ContextRefreshedEvent.class)
-    void start() {
-        started.complete(null);
     }
 
     /** Turns merges off. Must be called after all maps are configured. */
@@ -86,7 +77,7 @@ public class MemberReset {
     public synchronized CompletableFuture<Void> rejoin(Collection<InetSocketAddress> listed) {
         if (latest.isDone()) {
             List<InetSocketAddress> targets = List.copyOf(listed);
-            latest = started.thenRunAsync(() -> run(targets), task -> {
+            latest = CompletableFuture.runAsync(() -> run(targets), task -> {
                 Thread thread = new Thread(task, "member-reset");
                 thread.setDaemon(true);
                 thread.start();
@@ -97,7 +88,7 @@ public class MemberReset {
 
     private void run(List<InetSocketAddress> listed) {
         try {
-            Node node = MemberPromotion.node(hazelcast);
+            Node node = HazelcastInternals.node(hazelcast);
             Optional<Address> target =
                     target(node, listed.stream().map(Address::new).toList());
             ClusterServiceImpl cluster = node.getClusterService();
@@ -119,9 +110,9 @@ public class MemberReset {
 
     /** Prefers a member outside the present cluster. */
     private static Optional<Address> target(Node node, List<Address> listed) {
-        Greeting greeting = MemberContext.greeting(node);
-        Set<Address> unreachable = ReachabilityJoiner.matching(
-                listed, address -> address.equals(node.getThisAddress()) || !greeting.isMember(address));
+        HandshakeProbe probe = MemberNodeContext.probe(node);
+        Set<Address> unreachable =
+                Probes.matching(listed, address -> address.equals(node.getThisAddress()) || !probe.isMember(address));
         if (!unreachable.isEmpty()) {
             log.debug("Cannot reach {}; staying alone", unreachable);
             return Optional.empty();
@@ -140,7 +131,7 @@ public class MemberReset {
                 .localMember(true)
                 .liteMember(true)
                 .build();
-        ReflectionUtils.setField(MasterRepair.field("localMember"), cluster, lite);
+        ReflectionUtils.setField(HazelcastInternals.clusterServiceField("localMember"), cluster, lite);
     }
 
     /** Whether a joiner is called by a reset, and so must call {@link #join} instead of searching. */

@@ -29,7 +29,7 @@ public record PortCheck(String host, int port) implements Callable<Boolean> {
 
     @Override
     public Boolean call() throws UnknownHostException {
-        return ReachabilityJoiner.isReachable(new Address(host, port), CONNECT_MILLIS);
+        return Probes.isReachable(new Address(host, port), CONNECT_MILLIS);
     }
 
     /** Asks the oldest other member that answers. If it cannot connect, the local member leaves and the start is refused. */

@@ -12,27 +12,20 @@ import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.server.ServerConnection;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.Terms;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -50,15 +43,14 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     private static final int CONNECT_MILLIS = 1_000;
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final Executor PROBES = task -> new Thread(task, "probe").start();
 
     /** How long a start goes on asking silent instances that have a heartbeat in the database. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(15);
 
     private static final long JOIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Greeting greeting;
-    private final MasterRepair repair;
+    private final HandshakeProbe probe;
+    private final MasterAddressRepair repair;
     private final Supplier<List<InetSocketAddress>> living;
     private Set<Address> lastUnreachable = Set.of();
 
@@ -71,14 +63,15 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
     /** The number of callers that are being probed. */
     private final AtomicInteger callers = new AtomicInteger();
 
-    private volatile boolean starts = true;
+    private volatile boolean isStarting = true;
 
     /** {@code living} supplies the addresses of the instances that have a heartbeat in the database. */
-    ReachabilityJoiner(Node node, Greeting greeting, MasterRepair repair, Supplier<List<InetSocketAddress>> living) {
+    ReachabilityJoiner(
+            Node node, HandshakeProbe probe, MasterAddressRepair repair, Supplier<List<InetSocketAddress>> living) {
         super(node);
         this.living = living;
         this.repair = repair;
-        this.greeting = greeting;
+        this.probe = probe;
     }
 
     /**
@@ -87,29 +80,29 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
      * @throws StartRefusedException if a member of this cluster has other settings for TLS
      */
     void searchAtStart() {
-        Map<Address, Greeting.Answer> answers = probe(getPossibleAddresses(), greeting::ask);
+        Map<Address, HandshakeProbe.Answer> answers = Probes.inParallel(getPossibleAddresses(), probe::ask);
         answers.forEach((address, answer) -> {
-            StartRefusedException refusal = greeting.refusal(address, answer);
+            StartRefusedException refusal = probe.refusal(address, answer);
             if (refusal != null) {
                 throw refusal;
             }
-            if (answer == Greeting.Answer.MEMBER) {
+            if (answer == HandshakeProbe.Answer.MEMBER) {
                 found.add(address);
-            } else if (answer == Greeting.Answer.SILENCE) {
+            } else if (answer == HandshakeProbe.Answer.SILENCE) {
                 silent.add(address);
             }
         });
     }
 
-    /** Lets a member that has started later take part in the election. Two members could win it if they asked different voters. */
+    /** Lets a member that has started later take part in Hazelcast's election of the first master. Two members could win if they asked different voters. */
     @Override
     public void connectionAdded(ServerConnection connection) {
         Address caller = connection.getRemoteAddress();
-        if (starts && caller != null && !found.contains(caller)) {
+        if (isStarting && caller != null && !found.contains(caller)) {
             callers.incrementAndGet();
-            PROBES.execute(() -> {
+            Probes.THREADS.execute(() -> {
                 try {
-                    if (greeting.isMember(caller)) {
+                    if (probe.isMember(caller)) {
                         found.add(caller);
                     }
                 } finally {
@@ -142,18 +135,20 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
             MemberReset.join(node, getTargetAddress());
         } else {
             awaitSilentInstances();
-            repair.guard(super::doJoin);
+            repair.joinAndRepair(super::doJoin);
         }
-        starts = false;
+        isStarting = false;
     }
 
     /**
      * Asks silent instances again as long as the database says that they live, unless another member admits this one. On a busy host, the first
-     * TLS handshake of a process can take longer than a greeting waits, and this member would start a second cluster.
+     * TLS handshake of a process can take longer than a probe waits, and this member would start a second cluster.
      */
     private void awaitSilentInstances() {
         long start = System.nanoTime();
-        while (shouldRetry() && !ProcessShutdown.inProgress() && System.nanoTime() - start < PATIENCE.toNanos()) {
+        while (shouldRetry()
+                && !ProcessShutdown.inProgress()
+                && System.nanoTime() - start < SILENCE_TIMEOUT.toNanos()) {
             List<Address> awaited = living.get().stream()
                     .map(Address::new)
                     .filter(silent::contains)
@@ -161,11 +156,11 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
             if (awaited.isEmpty() || Thread.currentThread().isInterrupted() || askToJoin(node, found)) {
                 break;
             }
-            probe(awaited, greeting::ask).forEach((address, answer) -> {
-                if (answer == Greeting.Answer.MEMBER) {
+            Probes.inParallel(awaited, probe::ask).forEach((address, answer) -> {
+                if (answer == HandshakeProbe.Answer.MEMBER) {
                     found.add(address);
                 }
-                if (answer != Greeting.Answer.SILENCE) {
+                if (answer != HandshakeProbe.Answer.SILENCE) {
                     silent.remove(address);
                 }
             });
@@ -190,12 +185,12 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
 
     @Override
     protected Collection<Address> getPossibleAddressesForInitialJoin() {
-        return starts ? found : matching(super.getPossibleAddressesForInitialJoin(), greeting::isMember);
+        return isStarting ? found : Probes.matching(super.getPossibleAddressesForInitialJoin(), probe::isMember);
     }
 
     @Override
     public Collection<Address> getFilteredPossibleAddresses() {
-        return matching(super.getFilteredPossibleAddresses(), greeting::isMember);
+        return Probes.matching(super.getFilteredPossibleAddresses(), probe::isMember);
     }
 
     /** Called every {@link MemberConfig#MERGE_DELAY}. */
@@ -215,7 +210,8 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
 
     private boolean reachesClusterOf(Address oldest) {
         try {
-            Set<Address> unreachable = matching(members(oldest), address -> !isReachable(address, CONNECT_MILLIS));
+            Set<Address> unreachable =
+                    Probes.matching(members(oldest), address -> !Probes.isReachable(address, CONNECT_MILLIS));
             if (!unreachable.isEmpty() && !unreachable.equals(lastUnreachable)) {
                 logger.warning(
                         "Found the other half of a split, but cannot reach %s; merging when all its members are reachable"
@@ -242,37 +238,7 @@ final class ReachabilityJoiner extends TcpIpJoiner implements ConnectionListener
                         oldest)
                 .setTryCount(1)
                 .invoke();
-        SplitBrainJoinMessage answer = answering.get(Greeting.ANSWER_MILLIS, TimeUnit.MILLISECONDS);
+        SplitBrainJoinMessage answer = answering.get(HandshakeProbe.ANSWER_MILLIS, TimeUnit.MILLISECONDS);
         return answer == null ? List.of(oldest) : answer.getMemberAddresses();
-    }
-
-    static Set<Address> matching(Collection<Address> addresses, Predicate<Address> condition) {
-        Map<Address, Boolean> results = probe(addresses, condition::test);
-        results.values().removeIf(matches -> !matches);
-        return results.keySet();
-    }
-
-    /** Probes in parallel, as each probe may take seconds. */
-    private static <T> Map<Address, T> probe(Collection<Address> addresses, Function<Address, T> probe) {
-        Map<Address, T> results = new ConcurrentHashMap<>();
-        CompletableFuture<Void> probes = CompletableFuture.allOf(addresses.stream()
-                .map(address -> CompletableFuture.runAsync(() -> results.put(address, probe.apply(address)), PROBES))
-                .toArray(CompletableFuture[]::new));
-        // Not join(): Spring interrupts a start that waits without a time limit when the process is told to stop, and
-        // Hazelcast would log a failure
-        while (!probes.isDone() && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        return new HashMap<>(results);
-    }
-
-    /** Whether a connection is accepted within {@code millis}. */
-    static boolean isReachable(Address address, int millis) {
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address.getInetAddress(), address.getPort()), millis);
-            return true;
-        } catch (IOException unreachable) {
-            return false;
-        }
     }
 }

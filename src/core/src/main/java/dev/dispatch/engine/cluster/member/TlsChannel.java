@@ -43,7 +43,7 @@ final class TlsChannel {
     private final Executor handshakes;
     private final ByteBuffer answerWithoutTls;
     private volatile boolean lacksTls;
-    private volatile boolean computes;
+    private volatile boolean runHandshakeTaskss;
     private volatile boolean established;
 
     private TlsChannel(Channel channel, SSLEngine engine, Executor handshakes, byte[] answerWithoutTls) {
@@ -58,7 +58,7 @@ final class TlsChannel {
         ExecutionService execution = node.getNodeEngine().getExecutionService();
         // On the I/O threads, the handshakes of strangers would delay the heartbeats of members
         Executor handshakes = execution.register("tls-handshakes", 1, WAITING_HANDSHAKES, ExecutorType.CACHED);
-        byte[] answer = Greeting.answerWithoutTls(node.getConfig().getClusterName());
+        byte[] answer = HandshakeProbe.answerWithoutTls(node.getConfig().getClusterName());
         return channel -> {
             TlsChannel secure = new TlsChannel(channel, tls.engine(channel.isClientMode()), handshakes, answer);
             secure.engine.beginHandshake();
@@ -76,17 +76,17 @@ final class TlsChannel {
     }
 
     /** Runs the expensive steps of the handshake. The engine throws their failures at its next use. */
-    private void compute() {
+    private void runHandshakeTasks() {
         for (Runnable step = engine.getDelegatedTask(); step != null; step = engine.getDelegatedTask()) {
             step.run();
         }
-        computes = false;
+        runHandshakeTaskss = false;
         channel.inboundPipeline().wakeup();
         channel.outboundPipeline().wakeup();
     }
 
     /** Ends a failed handshake at once. The socket closes only when both I/O threads wake, and the peer would take this member for frozen. */
-    private void hangUp(Throwable failure) {
+    private void abortHandshake(Throwable failure) {
         try {
             if (!established) {
                 channel.socket().shutdownOutput();
@@ -114,7 +114,7 @@ final class TlsChannel {
 
         @Override
         public void interceptError(Throwable failure) {
-            hangUp(failure);
+            abortHandshake(failure);
         }
 
         @Override
@@ -138,7 +138,7 @@ final class TlsChannel {
 
         private HandlerStatus decrypt() throws IOException {
             while (passOn()) {
-                if (computes) {
+                if (runHandshakeTaskss) {
                     return BLOCKED;
                 }
                 if (established && !src.hasRemaining()) {
@@ -154,8 +154,8 @@ final class TlsChannel {
                 }
                 SSLEngineResult.HandshakeStatus handshake = result.getHandshakeStatus();
                 if (handshake == NEED_TASK) {
-                    computes = true;
-                    handshakes.execute(TlsChannel.this::compute);
+                    runHandshakeTaskss = true;
+                    handshakes.execute(TlsChannel.this::runHandshakeTasks);
                     return BLOCKED;
                 }
                 if (result.bytesConsumed() == 0) {
@@ -184,7 +184,7 @@ final class TlsChannel {
 
         @Override
         public void interceptError(Throwable failure) {
-            hangUp(failure);
+            abortHandshake(failure);
         }
 
         @Override
@@ -203,7 +203,7 @@ final class TlsChannel {
 
         /** Blocks while the handshake waits. The previous handler reports DIRTY meanwhile, which would keep the thread busy. */
         private HandlerStatus encrypt() throws IOException {
-            while (!computes) {
+            while (!runHandshakeTaskss) {
                 if (!src.hasRemaining() && engine.getHandshakeStatus() != NEED_WRAP) {
                     return CLEAN;
                 }

@@ -71,7 +71,7 @@ final class LoopbackMembers implements AfterEachCallback {
 
     HazelcastInstance start(Config config, @Nullable MemberTls tls, @Nullable Directory directory) {
         HazelcastInstance member =
-                HazelcastConfiguration.join(config, () -> new MemberContext(tls, directory), Duration.ZERO);
+                HazelcastConfiguration.join(config, () -> new MemberNodeContext(tls, directory), Duration.ZERO);
         started.add(member);
         return member;
     }

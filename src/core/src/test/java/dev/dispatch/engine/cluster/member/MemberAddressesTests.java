@@ -98,7 +98,7 @@ class MemberAddressesTests {
         assertThat(addresses.getMembers()).isEmpty();
 
         addresses.known = true;
-        addresses.awaitNames(MemberAddresses.PATIENCE);
+        addresses.awaitNames(MemberAddresses.LOOKUP_TIMEOUT);
         assertThat(addresses.getMembers()).hasSize(2);
     }
 

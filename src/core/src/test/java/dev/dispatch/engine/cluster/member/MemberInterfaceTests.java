@@ -63,11 +63,11 @@ class MemberInterfaceTests {
 
     @Test
     void unknownOthersAreIgnored() {
-        assertThat(MemberConfig.addressTowards(List.of())).isEmpty();
+        assertThat(MemberNetwork.addressTowards(List.of())).isEmpty();
         assertThat(addressTowards("unknown.invalid", "127.0.0.1")).isEqualTo("127.0.0.1");
     }
 
     private static String addressTowards(String... others) {
-        return MemberConfig.addressTowards(List.of(others)).orElseThrow().getHostAddress();
+        return MemberNetwork.addressTowards(List.of(others)).orElseThrow().getHostAddress();
     }
 }

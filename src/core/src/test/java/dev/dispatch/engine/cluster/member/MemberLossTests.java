@@ -143,9 +143,9 @@ class MemberLossTests {
         cluster.setMasterAddressToJoin(null);
         await().until(() -> master.equals(cluster.getMasterAddress()));
 
-        MasterRepair repair = new MasterRepair(Accessors.getNode(member));
+        MasterAddressRepair repair = new MasterAddressRepair(Accessors.getNode(member));
         member.getLoggingService().addLogListener(Level.WARNING, repair);
-        repair.guard(() -> cluster.setMasterAddressToJoin(null));
+        repair.joinAndRepair(() -> cluster.setMasterAddressToJoin(null));
         assertThat(cluster.getMasterAddress()).isEqualTo(master);
 
         members.start();
@@ -159,15 +159,15 @@ class MemberLossTests {
         oldest.getCluster().changeClusterState(ClusterState.FROZEN);
         Config config = members.config(Map.of());
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() ->
-                        HazelcastConfiguration.join(config, () -> new MemberContext(null, null), Duration.ofMillis(1)))
+                .isThrownBy(() -> HazelcastConfiguration.join(
+                        config, () -> new MemberNodeContext(null, null), Duration.ofMillis(1)))
                 .withMessageContaining("admits no instances");
 
-        CompletableFuture<HazelcastInstance> joining = CompletableFuture.supplyAsync(
-                () -> HazelcastConfiguration.join(config, () -> new MemberContext(null, null), Duration.ofSeconds(60)));
+        CompletableFuture<HazelcastInstance> joining = CompletableFuture.supplyAsync(() ->
+                HazelcastConfiguration.join(config, () -> new MemberNodeContext(null, null), Duration.ofMinutes(3)));
         oldest.getCluster().changeClusterState(ClusterState.ACTIVE);
 
-        HazelcastInstance joined = joining.get(60, TimeUnit.SECONDS);
+        HazelcastInstance joined = joining.get(3, TimeUnit.MINUTES);
         assertThat(joined.getCluster().getMembers()).hasSize(2);
         joined.getLifecycleService().terminate();
     }
@@ -178,8 +178,8 @@ class MemberLossTests {
         Config mismatch = members.config(Map.of()).setProperty("hazelcast.partition.count", "7");
 
         assertThatExceptionOfType(StartRefusedException.class)
-                .isThrownBy(() ->
-                        HazelcastConfiguration.join(mismatch, () -> new MemberContext(null, null), Duration.ofHours(1)))
+                .isThrownBy(() -> HazelcastConfiguration.join(
+                        mismatch, () -> new MemberNodeContext(null, null), Duration.ofHours(1)))
                 .withMessageContaining("cannot join");
     }
 

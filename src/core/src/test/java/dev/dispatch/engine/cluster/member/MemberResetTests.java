@@ -81,7 +81,7 @@ class MemberResetTests {
                 self(startApart()).getSocketAddress(),
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), members.port() + 19));
         member.getMap("notes").set("dropped", "");
-        MemberReset reset = resetOf(member);
+        MemberReset reset = new MemberReset(member);
 
         reset.rejoin(listed).join();
         Member alone = self(member);
@@ -157,7 +157,7 @@ class MemberResetTests {
                 self(members.start(config(rows).setClusterName("stranger"))).getSocketAddress());
         HazelcastInstance member = members.start(config(rows));
         Member before = self(member);
-        MemberReset reset = resetOf(member);
+        MemberReset reset = new MemberReset(member);
 
         CompletableFuture<Void> first = reset.rejoin(stranger);
         assertThat(reset.rejoin(List.of())).isSameAs(first);
@@ -200,7 +200,7 @@ class MemberResetTests {
     }
 
     private static CompletableFuture<Void> rejoin(HazelcastInstance member, HazelcastInstance... listed) {
-        return resetOf(member)
+        return new MemberReset(member)
                 .rejoin(Stream.of(listed)
                         .map(other -> self(other).getSocketAddress())
                         .toList());
@@ -208,11 +208,5 @@ class MemberResetTests {
 
     private static Member self(HazelcastInstance member) {
         return member.getCluster().getLocalMember();
-    }
-
-    private static MemberReset resetOf(HazelcastInstance member) {
-        MemberReset reset = new MemberReset(member);
-        reset.start();
-        return reset;
     }
 }

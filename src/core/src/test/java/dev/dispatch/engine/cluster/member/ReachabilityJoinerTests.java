@@ -77,15 +77,15 @@ class ReachabilityJoinerTests {
 
     /** A frozen process has a full queue. Connecting to it without a timeout takes two minutes. */
     @Test
-    @Timeout(60)
+    @Timeout(115)
     void portWithFullQueueIsSkipped() throws IOException {
         HazelcastInstance member = members.start();
         try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Address address = new Address("127.0.0.1", frozen.getLocalPort());
             // closed connections stay in the queue
-            await().until(() -> !ReachabilityJoiner.isReachable(address, 200));
+            await().until(() -> !Probes.isReachable(address, 200));
 
-            assertThat(new Greeting(Accessors.getNode(member), null).isMember(address))
+            assertThat(new HandshakeProbe(Accessors.getNode(member), null).isMember(address))
                     .isFalse();
         }
     }

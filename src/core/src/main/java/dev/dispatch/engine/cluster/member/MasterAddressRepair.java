@@ -1,11 +1,12 @@
 package dev.dispatch.engine.cluster.member;
 
+import static dev.dispatch.engine.cluster.member.HazelcastInternals.clusterServiceField;
+
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.logging.LogEvent;
 import com.hazelcast.logging.LogListener;
 import com.hazelcast.spi.impl.executionservice.ExecutionService;
-import java.lang.reflect.Field;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +19,17 @@ import org.springframework.util.ReflectionUtils;
  * warns, and clears the address all the same. The member then cannot be promoted, and the master removes it with the next view, up to 60 s
  * later. That warning is the only hook.
  */
-final class MasterRepair implements LogListener {
+final class MasterAddressRepair implements LogListener {
 
     private final Node node;
     private volatile @Nullable Thread joining;
 
-    MasterRepair(Node node) {
+    MasterAddressRepair(Node node) {
         this.node = node;
     }
 
-    /** Runs a joiner of Hazelcast. */
-    void guard(Runnable join) {
+    /** Runs a join of Hazelcast, and repairs the address afterwards. */
+    void joinAndRepair(Runnable join) {
         joining = Thread.currentThread();
         try {
             join.run();
@@ -43,7 +44,7 @@ final class MasterRepair implements LogListener {
 
     /** Hazelcast logs the warning with its lock held, just before it clears the address. */
     @Override
-    @SuppressWarnings("LockNotBeforeTry") // guard unlocks
+    @SuppressWarnings("LockNotBeforeTry") // joinAndRepair unlocks
     public void log(LogEvent event) {
         if (!String.valueOf(event.getLogRecord().getMessage()).contains("Cannot set master address to null")) {
             return;
@@ -62,7 +63,7 @@ final class MasterRepair implements LogListener {
         try {
             if (cluster.isJoined() && cluster.getMasterAddress() == null) {
                 ReflectionUtils.setField(
-                        field("masterAddress"),
+                        clusterServiceField("masterAddress"),
                         cluster,
                         cluster.getMembers().iterator().next().getAddress());
             }
@@ -72,14 +73,7 @@ final class MasterRepair implements LogListener {
     }
 
     private ReentrantLock lock() {
-        return (ReentrantLock)
-                Objects.requireNonNull(ReflectionUtils.getField(field("clusterServiceLock"), node.getClusterService()));
-    }
-
-    /** A private field of Hazelcast's cluster service. */
-    static Field field(String name) {
-        Field field = Objects.requireNonNull(ReflectionUtils.findField(ClusterServiceImpl.class, name));
-        ReflectionUtils.makeAccessible(field);
-        return field;
+        return (ReentrantLock) Objects.requireNonNull(
+                ReflectionUtils.getField(clusterServiceField("clusterServiceLock"), node.getClusterService()));
     }
 }

@@ -38,7 +38,7 @@ import org.springframework.core.NestedExceptionUtils;
  * Finds out what listens at an address. Only {@link Answer#MEMBER} is authenticated, so other answers may stop a start, but never a running
  * member.
  */
-record Greeting(Node node, @Nullable MemberTls tls) {
+record HandshakeProbe(Node node, @Nullable MemberTls tls) {
     /** Generous, for members that are just starting on a busy host: a member that is skipped is found only by a later merge. */
     static final int ANSWER_MILLIS = 5_000;
 
@@ -63,8 +63,8 @@ record Greeting(Node node, @Nullable MemberTls tls) {
         NO_TLS
     }
 
-    private interface Dialogue {
-        Answer hold(Socket socket) throws IOException;
+    private interface Protocol {
+        Answer run(Socket socket) throws IOException;
     }
 
     /** What a member with TLS answers to a plain greeting. Part of the protocol between versions. */
@@ -86,7 +86,7 @@ record Greeting(Node node, @Nullable MemberTls tls) {
 
     /** Also tells why a member of this cluster cannot be joined. */
     Answer ask(Address address) {
-        Dialogue withoutTls = socket -> isOfThisCluster(socket, address) ? Answer.NO_TLS : Answer.NOBODY;
+        Protocol withoutTls = socket -> isOfThisCluster(socket, address) ? Answer.NO_TLS : Answer.NOBODY;
         Answer answer = greet(address, withoutTls);
         // A member also ends a handshake if it is overloaded, or stops
         return answer == Answer.OTHER_TLS ? greet(address, withoutTls) : answer;
@@ -149,19 +149,19 @@ record Greeting(Node node, @Nullable MemberTls tls) {
      *
      * @param withoutTls continues if this member has TLS, and the other has not
      */
-    private Answer greet(Address address, Dialogue withoutTls) {
+    private Answer greet(Address address, Protocol withoutTls) {
         Answer answer = call(address, socket -> greetPlainly(socket, withoutTls));
         return tls != null && answer == Answer.OTHER_TLS
                 ? call(address, socket -> greetSecurely(tls.secure(socket)))
                 : answer;
     }
 
-    private Answer call(Address address, Dialogue dialogue) {
+    private Answer call(Address address, Protocol protocol) {
         Answer failure = Answer.NOBODY;
         try (Socket socket = new Socket()) {
             connect(socket, address);
             failure = Answer.SILENCE;
-            return dialogue.hold(socket);
+            return protocol.run(socket);
         } catch (IOException e) {
             return failure;
         }
@@ -176,7 +176,7 @@ record Greeting(Node node, @Nullable MemberTls tls) {
         }
     }
 
-    private Answer greetPlainly(Socket socket, Dialogue withoutTls) throws IOException {
+    private Answer greetPlainly(Socket socket, Protocol withoutTls) throws IOException {
         byte[] answer = exchangeGreetings(socket);
         if (Arrays.equals(answer, SECURE)) {
             byte[] own = answerWithoutTls(node.getConfig().getClusterName());
@@ -188,7 +188,7 @@ record Greeting(Node node, @Nullable MemberTls tls) {
         if (!Arrays.equals(answer, PLAIN)) {
             return Answer.SILENCE;
         }
-        return tls == null ? Answer.MEMBER : withoutTls.hold(socket);
+        return tls == null ? Answer.MEMBER : withoutTls.run(socket);
     }
 
     private static byte[] exchangeGreetings(Socket socket) throws IOException {

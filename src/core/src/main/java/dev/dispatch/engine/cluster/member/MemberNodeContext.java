@@ -27,9 +27,12 @@ import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.scheduling.support.TaskUtils;
 
-/** Adds {@link TlsChannel}, {@link ReachabilityJoiner}, {@link LostConnectionListener} and {@link RepeatedSuspicion} or {@link FastFailover} to a Hazelcast member. */
-final class MemberContext extends DefaultNodeContext {
-    private static final String GREETING = "greeting";
+/**
+ * Plugs the classes of this package into a Hazelcast member while Hazelcast builds it: TLS, the joiner, failure detection and the
+ * publication of migrations. It also records why a start has failed, which Hazelcast only logs.
+ */
+final class MemberNodeContext extends DefaultNodeContext {
+    private static final String PROBE = "handshake-probe";
 
     private final @Nullable MemberTls tls;
     private final @Nullable Directory directory;
@@ -38,7 +41,7 @@ final class MemberContext extends DefaultNodeContext {
     private volatile boolean incompatible;
     private volatile @Nullable StartRefusedException tlsRefusal;
 
-    MemberContext(@Nullable MemberTls tls, @Nullable Directory directory) {
+    MemberNodeContext(@Nullable MemberTls tls, @Nullable Directory directory) {
         this.tls = tls;
         this.directory = directory;
     }
@@ -97,22 +100,22 @@ final class MemberContext extends DefaultNodeContext {
     @Override
     public @Nullable Joiner createJoiner(Node node) {
         JoinConfig join = node.getConfig().getAdvancedNetworkConfig().getJoin();
-        Greeting greeting = new Greeting(node, tls);
-        node.hazelcastInstance.getUserContext().put(GREETING, greeting);
-        MasterRepair repair = new MasterRepair(node);
+        HandshakeProbe probe = new HandshakeProbe(node, tls);
+        node.hazelcastInstance.getUserContext().put(PROBE, probe);
+        MasterAddressRepair repair = new MasterAddressRepair(node);
         node.loggingService.addLogListener(Level.WARNING, repair);
         if (join.getTcpIpConfig().isEnabled()) {
-            return new ReachabilityJoiner(node, greeting, repair, directory == null ? List::of : directory::addresses);
+            return new ReachabilityJoiner(node, probe, repair, directory == null ? List::of : directory::addresses);
         }
-        return join.getMulticastConfig().isEnabled() ? multicastJoiner(node, greeting) : null;
+        return join.getMulticastConfig().isEnabled() ? multicastJoiner(node, probe) : null;
     }
 
-    static Greeting greeting(Node node) {
-        return (Greeting)
-                Objects.requireNonNull(node.hazelcastInstance.getUserContext().get(GREETING));
+    static HandshakeProbe probe(Node node) {
+        return (HandshakeProbe)
+                Objects.requireNonNull(node.hazelcastInstance.getUserContext().get(PROBE));
     }
 
-    private Joiner multicastJoiner(Node member, Greeting greeting) {
+    private Joiner multicastJoiner(Node member, HandshakeProbe probe) {
         return new MulticastJoiner(member) {
             @Override
             public void doJoin() {
@@ -127,7 +130,7 @@ final class MemberContext extends DefaultNodeContext {
             @Override
             public boolean isBlacklisted(Address master) {
                 if (!started && shouldRetry()) {
-                    tlsRefusal = greeting.refusal(master, greeting.ask(master));
+                    tlsRefusal = probe.refusal(master, probe.ask(master));
                     if (tlsRefusal != null) {
                         node.shutdown(true);
                     }
@@ -155,7 +158,7 @@ final class MemberContext extends DefaultNodeContext {
         if (MemberReset.isEnabled(node.getConfig())) {
             repeat(node, new FastFailover(node), FastFailover.INTERVAL);
         } else {
-            repeat(node, new RepeatedSuspicion(node), RepeatedSuspicion.timeout(node));
+            repeat(node, new SilentMemberCheck(node), SilentMemberCheck.timeout(node));
         }
         return server;
     }

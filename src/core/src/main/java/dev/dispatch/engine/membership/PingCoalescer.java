@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Pings members in rounds, one round at a time. All callers that come during a round share the next one. Thread-safe, and never blocks. */
-final class PingRounds {
+final class PingCoalescer {
     private final Supplier<CompletionStage<Boolean>> round;
 
     /** For the callers that came after the running round was sent. */
@@ -16,7 +16,7 @@ final class PingRounds {
     private boolean isRunning;
 
     /** {@code round} sends the pings. Its stage must not fail. */
-    PingRounds(Supplier<CompletionStage<Boolean>> round) {
+    PingCoalescer(Supplier<CompletionStage<Boolean>> round) {
         this.round = round;
     }
 

@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.UUID;
 
-/** The machine or container of this process. */
-final class Host {
+/** Identifies this process, and looks up other processes of its machine or container. */
+final class LocalProcesses {
 
-    private Host() {}
+    private LocalProcesses() {}
 
     /** A new identity for an instance in this process. */
     static Identity identify(String cluster, Set<String> kinds) {
@@ -25,7 +25,7 @@ final class Host {
     }
 
     /** Whether two instances see the same processes. */
-    static boolean isSame(Identity a, Identity b) {
+    static boolean shareHost(Identity a, Identity b) {
         return a.host().equals(b.host()) && a.pidNamespace().equals(b.pidNamespace());
     }
 

@@ -8,9 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-class PingRoundsTests {
+class PingCoalescerTests {
     private final List<CompletableFuture<Boolean>> sent = new ArrayList<>();
-    private final PingRounds rounds = new PingRounds(() -> {
+    private final PingCoalescer rounds = new PingCoalescer(() -> {
         CompletableFuture<Boolean> round = new CompletableFuture<>();
         sent.add(round);
         return round;

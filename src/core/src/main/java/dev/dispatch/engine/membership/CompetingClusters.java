@@ -12,11 +12,14 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Finds the instances of other clusters that run, or will run, a kind of this instance in the same store. */
-record Rivals(Map<String, ClusterRow> clusters, List<InstanceRow> rows, Set<UUID> dead) {
+/**
+ * The clusters of other names that keep a kind of this instance in the same store, as after a change of {@code dispatch.cluster.name}.
+ * Only one of these clusters may act. Their instances are the <em>competitors</em> of this one.
+ */
+record CompetingClusters(Map<String, ClusterRow> clusters, List<InstanceRow> rows, Set<UUID> dead) {
 
     /** The instances for which this one must wait. Of two instances that are not listed yet, the older one goes first. */
-    List<InstanceRow> of(InstanceRow self) {
+    List<InstanceRow> aheadOf(InstanceRow self) {
         // No waiting instance can take the kinds that this cluster already runs
         Set<String> unclaimed = new HashSet<>(self.identity().kinds());
         rows.stream()
@@ -28,12 +31,12 @@ record Rivals(Map<String, ClusterRow> clusters, List<InstanceRow> rows, Set<UUID
                 .toList();
     }
 
-    /** Empties the list of each rival cluster whose listed instances are all dead. One that was only frozen then waits for this cluster. */
+    /** Empties the list of each competing cluster whose listed instances are all dead. If that cluster was only frozen, it then waits for this cluster. */
     void evictDead(InstanceRow self, InstanceTable table) {
-        sharingAKind(self).filter(this::isListed).forEach(rival -> {
-            MemberList list = listOf(rival);
+        sharingAKind(self).filter(this::isListed).forEach(competitor -> {
+            MemberList list = listOf(competitor);
             if (rows.stream().map(InstanceRow::process).filter(list::contains).allMatch(dead::contains)) {
-                table.compareAndSet(rival.identity().cluster(), list.epoch(), list.next(Set.of()));
+                table.compareAndSet(competitor.identity().cluster(), list.epoch(), list.next(Set.of()));
             }
         });
     }

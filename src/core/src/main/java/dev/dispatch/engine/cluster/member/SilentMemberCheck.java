@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
  * suspects a member, but not when a delayed member list removes the last older member that is not suspected. The member then waits
  * forever for its lost master, and refuses to merge with the other members.
  */
-final class RepeatedSuspicion implements Runnable {
+final class SilentMemberCheck implements Runnable {
     private final Node node;
 
     private Set<Member> silentBefore = Set.of();
 
-    RepeatedSuspicion(Node node) {
+    SilentMemberCheck(Node node) {
         this.node = node;
     }
 

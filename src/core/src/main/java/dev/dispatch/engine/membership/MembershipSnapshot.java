@@ -15,9 +15,9 @@ import java.util.UUID;
  * @param rows of all instances of this cluster, by process, the oldest first
  * @param reports the view that each process has reported last
  * @param dead the processes that are known to be dead, among those that are listed or have a row
- * @param rivals see {@link Rivals}
+ * @param competitors the instances of other clusters for which this one must wait; see {@link CompetingClusters}
  */
-record Snapshot(
+record MembershipSnapshot(
         UUID self,
         long readAt,
         long answersSince,
@@ -25,9 +25,9 @@ record Snapshot(
         Map<UUID, InstanceRow> rows,
         Map<UUID, MemberList> reports,
         Set<UUID> dead,
-        List<InstanceRow> rivals) {
+        List<InstanceRow> competitors) {
 
-    private static final long QUIET_MILLIS = 3_000;
+    private static final long MISSED_HEARTBEATS_MILLIS = 3_000;
 
     /** The last heartbeat of a process, by the clock of the database; 0 if it is unknown. */
     long seenAt(UUID process) {
@@ -36,8 +36,8 @@ record Snapshot(
     }
 
     /** Whether a process has missed some heartbeats. */
-    boolean isQuiet(UUID process) {
-        return seenAt(self) - seenAt(process) > QUIET_MILLIS;
+    boolean hasMissedHeartbeats(UUID process) {
+        return seenAt(self) - seenAt(process) > MISSED_HEARTBEATS_MILLIS;
     }
 
     /** The view that a process has reported in the epoch of the list; empty if there is none. */

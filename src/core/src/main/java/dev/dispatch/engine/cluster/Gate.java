@@ -1,3 +1,0 @@
-package dev.dispatch.engine.cluster;
-
-public interface Gate extends PermitSource {}
