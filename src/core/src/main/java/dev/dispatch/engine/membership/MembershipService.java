@@ -100,7 +100,7 @@ public final class MembershipService implements Directory, MemberConfigCustomize
                 System::nanoTime,
                 heartbeatLoop::wake);
         permits = started;
-        updater = new ListUpdater(heartbeat, started, member, settings.minimumCenters(), System::nanoTime);
+        updater = new ListUpdater(heartbeat, started, member, settings.minimumInstances(), System::nanoTime);
         member.onViewChange(permitLoop::wake);
         permitLoop.start();
         return started;
