@@ -28,7 +28,7 @@ public class EndedHeroes {
 
     /** How the latest hero of a name ended; empty if that is not known, or if the store fails. Waits for the store. */
     public Optional<Tombstone> find(String name) {
-        if (!rosters.areStored() || status.failure() != null || !mayAsk()) {
+        if (!rosters.areStored() || status.failure() != null || !tryAcquire()) {
             return Optional.empty();
         }
         try {
@@ -40,7 +40,7 @@ public class EndedHeroes {
         }
     }
 
-    private boolean mayAsk() {
+    private boolean tryAcquire() {
         try {
             return asking.tryAcquire(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

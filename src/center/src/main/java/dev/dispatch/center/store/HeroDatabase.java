@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -33,12 +34,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * The heroes in the store. Several centers may use the same database at once. Times are in milliseconds of the cluster's clock.
  * Every method can throw a {@link StoreException}.
  */
-class HeroDatabase extends Database {
+class HeroDatabase {
     /** The kind in a {@link RosterId}: a center has only one. */
     static final String KIND = "";
-
-    /** Bounds how long other centers wait to write, and the memory of one save to some 4 MB. */
-    static final int SAVE_SIZE = 20_000;
 
     private static final Schema SCHEMA = new Schema("migration", "flyway_schema_history", List.of("heroes"));
     private static final List<String> TABLES = List.of("heroes", "heroes_view", "runs", "cluster", SCHEMA.history());
@@ -56,6 +54,8 @@ class HeroDatabase extends Database {
     /** A hero with the number of the run in which it was stored. */
     record Stored(int run, WorkerSnapshot hero) {}
 
+    private final Database database;
+    private final HeroWriter writer;
     private final String cluster;
     private final StateType<?> states;
     private final RecordColumns state;
@@ -63,16 +63,25 @@ class HeroDatabase extends Database {
     private final RunTable runs;
 
     HeroDatabase(DataSource dataSource, Dialect dialect, String place, String cluster, Kind<?> kind) {
-        super(dataSource, dialect, place, new TableNames(TABLES, List.of("heroes", "runs"), "cluster", cluster));
+        this(new Database(dataSource, dialect, place, names(cluster)), cluster, kind);
+    }
+
+    HeroDatabase(Database database, String cluster, Kind<?> kind) {
+        this.database = database;
         this.cluster = cluster;
         this.states = kind.states();
         this.state = new RecordColumns(states.type());
-        this.upsert = new Upsert(
-                "heroes",
-                COLUMNS + ", " + String.join(", ", state.names()),
-                2,
-                "coalesce(old.ended_by, 'UNKNOWN') = 'UNKNOWN' AND (excluded.ended_at IS NOT NULL OR excluded.turns >= old.turns)");
-        this.runs = new RunTable(this, kind);
+        this.upsert = new Upsert("heroes", COLUMNS + ", " + String.join(", ", state.names()), 2, HeroWriter.REPLACES);
+        this.writer = new HeroWriter(database, upsert);
+        this.runs = new RunTable(database, kind);
+    }
+
+    static TableNames names(String cluster) {
+        return new TableNames(TABLES, List.of("heroes", "runs"), "cluster", cluster);
+    }
+
+    Database database() {
+        return database;
     }
 
     RunTable runs() {
@@ -86,47 +95,37 @@ class HeroDatabase extends Database {
      *     of Dispatch, or if it cannot be used for another lasting reason; nothing is changed then
      */
     void migrate() {
-        if (!read(this::isReady)) {
-            requireSound(null);
-            SCHEMA.upgrade(this, jdbc -> SCHEMA.version(this, jdbc));
-            write(jdbc -> jdbc.update("INSERT INTO cluster (id, name) VALUES (1, ?) ON CONFLICT DO NOTHING", cluster));
-            read(this::isReady);
+        if (!database.read(this::isReady)) {
+            database.requireUndamaged(null);
+            SCHEMA.upgrade(database, jdbc -> SCHEMA.version(database, jdbc));
+            database.write(jdbc ->
+                    jdbc.update("INSERT INTO cluster (id, name) VALUES (1, ?) ON CONFLICT DO NOTHING", cluster));
+            database.read(this::isReady);
         }
     }
 
     /** Whether the tables are up to date. Refuses tables that are not this cluster's. */
     private boolean isReady(JdbcTemplate jdbc) {
-        List<String> tables = tables(jdbc);
+        List<String> tables = database.tables(jdbc);
         if (tables.isEmpty()) {
             return false;
         }
         if (!tables.contains(SCHEMA.history())) {
-            throw refusal("has the tables of another program;");
+            throw database.refusal("has the tables of another program;");
         }
-        int version = SCHEMA.version(this, jdbc);
+        int version = SCHEMA.version(database, jdbc);
         // Without an owner, another center is still creating the tables
         List<String> owner = version == 0 ? List.of() : jdbc.queryForList("SELECT name FROM cluster", String.class);
         if (!owner.isEmpty() && !owner.contains(cluster)) {
-            throw refusal(
+            throw database.refusal(
                     "belongs to the cluster %s, and DISPATCH_CLUSTER_NAME is %s;".formatted(owner.get(0), cluster));
         }
         return !owner.isEmpty() && version == SCHEMA.latest();
     }
 
-    /**
-     * A later hero of the name replaces a row, and so does a state of the same hero that is not older. An end by fall or termination is final.
-     * One of unknown cause is not: the hero can live in the other half of a split.
-     */
-    @Override
-    public boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
-        return next.enlistedAt() == old.enlistedAt()
-                ? old.cause() == null && (!next.lives() || old.turns() <= next.turns())
-                : next.enlistedAt() > old.enlistedAt();
-    }
-
     /** Saves heroes as they are in a run, and returns those that the database rejects, with the reasons. */
     Map<Row, String> save(int run, Map<RosterId, List<WorkerSnapshot>> heroes) {
-        return save(heroes, SAVE_SIZE, upsert, row -> values(row.roster().key(), run, row.worker()));
+        return writer.save(heroes, row -> values(row.roster().key(), run, row.worker()));
     }
 
     private @Nullable Object[] values(int roster, int run, WorkerSnapshot worker) {
@@ -195,7 +194,7 @@ class HeroDatabase extends Database {
         do {
             before = heroes.size();
             String last = before == 0 ? "" : heroes.get(before - 1).hero().name();
-            heroes.addAll(read(jdbc -> jdbc.query(
+            heroes.addAll(database.read(jdbc -> jdbc.query(
                     upsert.select()
                             + "WHERE roster = ? AND name > ? AND (ended_at IS NULL OR ended_at >= ? OR enlisted_at >= ?) "
                             + "ORDER BY name LIMIT ?",
@@ -212,7 +211,7 @@ class HeroDatabase extends Database {
     /** The latest hero of that name, alive or not. */
     Optional<WorkerSnapshot> find(int roster, String name) {
         String select = upsert.select() + "WHERE roster = ? AND name = ?";
-        return read(jdbc -> jdbc.query(select, (row, index) -> hero(row), roster, name)).stream()
+        return database.read(jdbc -> jdbc.query(select, (row, index) -> hero(row), roster, name)).stream()
                 .findFirst();
     }
 
@@ -223,13 +222,19 @@ class HeroDatabase extends Database {
      * @param enlistedBefore later heroes go on
      */
     void endMissing(int roster, Map<String, Long> living, long enlistedBefore, long endedAt) {
-        endMissing(
-                "heroes",
-                "roster = ?",
-                List.of(roster),
-                "ended_by = 'UNKNOWN', ended_at = " + endedAt,
-                living,
-                enlistedBefore);
+        String where = " WHERE roster = ? AND ended_at IS NULL AND enlisted_at < " + enlistedBefore;
+        Map<String, Long> missing = new TreeMap<>(); // in the order of a save, to avoid deadlocks
+        database.query(jdbc -> jdbc.query(
+                        "SELECT name, enlisted_at FROM heroes" + where,
+                        (row, index) -> Map.entry(row.getString(1), row.getLong(2)),
+                        roster))
+                .forEach(hero -> missing.put(hero.getKey(), hero.getValue()));
+        missing.entrySet().removeAll(living.entrySet());
+        List<Object[]> ends = new ArrayList<>();
+        missing.forEach((name, enlistedAt) -> ends.add(new Object[] {endedAt, roster, name, enlistedAt}));
+        database.write(jdbc -> jdbc.batchUpdate(
+                "UPDATE heroes SET ended_by = 'UNKNOWN', ended_at = ?" + where + " AND name = ? AND enlisted_at = ?",
+                ends));
     }
 
     /**
@@ -239,7 +244,7 @@ class HeroDatabase extends Database {
      * @param recent heroes that ended since then are always kept
      */
     void deleteEnded(long before, int kept, long recent) {
-        cleanUp(jdbc -> {
+        database.cleanUp(jdbc -> {
             long surplus = jdbc
                     .queryForList(
                             "SELECT ended_at FROM heroes WHERE ended_at IS NOT NULL ORDER BY ended_at DESC LIMIT 1 OFFSET ?",

@@ -57,7 +57,7 @@ class HeroTable implements WriteBehindTable {
     /** Heroes are saved again after the time of so many turns. A cold start replays the turns since then. */
     private static final int TURNS_BETWEEN_REFRESHES = 1_000;
 
-    /** Each needs a connection. */
+    /** The most threads that load rosters. Each needs a connection. */
     private static final int MAX_LOADERS = 4;
 
     private static final Logger log = LoggerFactory.getLogger(HeroTable.class);
@@ -81,7 +81,7 @@ class HeroTable implements WriteBehindTable {
     private long cleanedAt;
     private long refreshedAt;
 
-    /** Is told why the store refuses this center. */
+    /** Receives the reason if the store refuses this center. */
     volatile Consumer<String> onRefusal = reason -> {};
 
     HeroTable(
@@ -108,7 +108,7 @@ class HeroTable implements WriteBehindTable {
 
     @Override
     public Database database() {
-        return database;
+        return database.database();
     }
 
     /** Joins the run of the other centers, or begins a new one after a cold start. */
@@ -142,7 +142,7 @@ class HeroTable implements WriteBehindTable {
                 .findFirst()
                 .orElseThrow(() -> new StoreException(
                         "%s is not the store of the running cluster; set DISPATCH_STORE_FILE or DISPATCH_STORE_URL to that of its centers"
-                                .formatted(database.place),
+                                .formatted(database().place),
                         true));
     }
 
@@ -172,7 +172,7 @@ class HeroTable implements WriteBehindTable {
     }
 
     /** Tells centers that start later which run they join. Possible only with rosters: a map needs a data member. */
-    private void announce() {
+    private void publishRunNumber() {
         if (!announced) {
             numbers.set(PRESENT, run().number());
             announced = true;
@@ -196,8 +196,8 @@ class HeroTable implements WriteBehindTable {
             run = latest;
             announced = false;
         }
-        if (centers.areEnough()) {
-            database.runs().alive(run().number(), clock.millis());
+        if (centers.gate().hasEnoughInstances()) {
+            database.runs().recordHeartbeat(run().number(), clock.millis());
         }
     }
 
@@ -206,7 +206,7 @@ class HeroTable implements WriteBehindTable {
         if (known.isEmpty() || !found.stream().allMatch(each -> known.stream().anyMatch(each::isSame))) {
             throw new StoreException(
                     "%s is not the store of the running cluster; restore that one, or stop all centers and start them again"
-                            .formatted(database.place),
+                            .formatted(database().place),
                     false);
         }
         database.runs().restore(known);
@@ -220,7 +220,7 @@ class HeroTable implements WriteBehindTable {
             announced = false; // the number is gone if all active centers are lost while this one is drained
             return Set.of();
         }
-        announce();
+        publishRunNumber();
         if (Math.abs(now - cleanedAt) >= CLEANUP_MILLIS && isOldest()) {
             database.deleteEnded(now - settings.retention().toMillis(), MAX_ENDED, now - ENDS_MILLIS);
             cleanedAt = now;
@@ -242,19 +242,19 @@ class HeroTable implements WriteBehindTable {
 
     @Override
     public int batchSize() {
-        return HeroDatabase.SAVE_SIZE;
+        return HeroWriter.SAVE_SIZE;
     }
 
     @Override
     public void load(Set<RosterId> ids, long now, ToIntFunction<Map<RosterId, Roster>> receiver) {
-        announce();
+        publishRunNumber();
         long start = System.nanoTime();
         forEach(ids, id -> restored.addAndGet(receiver.applyAsInt(Map.of(id, database.load(id.key(), now, resumes)))));
         int heroes = restored.getAndSet(0);
         if (heroes > 0) {
             Duration took = Duration.ofNanos(System.nanoTime() - start);
-            log.info("Restored {} from {} in {} ms", kind.count(heroes), database.place, took.toMillis());
-            events.publishEvent(new HeroEvent.Restored(heroes, database.place, took, rosters.ownCity()));
+            log.info("Restored {} from {} in {} ms", kind.count(heroes), database().place, took.toMillis());
+            events.publishEvent(new HeroEvent.Restored(heroes, database().place, took, rosters.ownCity()));
         }
     }
 
@@ -289,7 +289,8 @@ class HeroTable implements WriteBehindTable {
         database.endMissing(roster.key(), living, now, now);
     }
 
+    @Override
     public boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
-        return database.replaces(old, next);
+        return HeroWriter.replaces(old, next);
     }
 }

@@ -38,7 +38,7 @@ final class RunTable {
      * @throws StoreException permanent if the rules differ and are not accepted, if the number of rosters differs, or if the file is damaged
      */
     Run open(LongSupplier clock, Kind<?> kind, int partitions, boolean resume, boolean acceptRules) {
-        database.requireSound(null);
+        database.requireUndamaged(null);
         return database.write(jdbc -> {
             // Other centers that open a run wait here for the end of this transaction
             jdbc.update("UPDATE cluster SET name = name");
@@ -64,7 +64,7 @@ final class RunTable {
             long outage = now - latest.lastAliveAt();
             if (differences.isEmpty() && Math.abs(outage) <= ALIVE_MILLIS) {
                 // before a center that waits for the store begins another run
-                alive(jdbc, latest.number(), now);
+                recordHeartbeat(jdbc, latest.number(), now);
                 return latest;
             }
             long shift = kind.roundDown(resume ? outage : Math.min(0, outage));
@@ -88,7 +88,7 @@ final class RunTable {
         database.write(jdbc -> runs.stream().map(run -> insert(jdbc, run)).toList());
     }
 
-    /** All runs, the first one first. */
+    /** All runs, oldest first. */
     List<Run> all() {
         return database.read(this::all);
     }
@@ -102,11 +102,11 @@ final class RunTable {
     }
 
     /** Reports that the cluster is up. An earlier time than the reported one changes nothing. */
-    void alive(int run, long now) {
-        database.write(jdbc -> alive(jdbc, run, now));
+    void recordHeartbeat(int run, long now) {
+        database.write(jdbc -> recordHeartbeat(jdbc, run, now));
     }
 
-    private static int alive(JdbcTemplate jdbc, int run, long now) {
+    private static int recordHeartbeat(JdbcTemplate jdbc, int run, long now) {
         return jdbc.update("UPDATE runs SET last_alive_at = ? WHERE number = ? AND last_alive_at < ?", now, run, now);
     }
 }

@@ -52,7 +52,7 @@ class ColdStartTests {
         Map<String, WorkerSnapshot> before = gotham.workers();
 
         gotham.crash();
-        await().until(() -> !metropolis.centers().instances().areEnough());
+        await().until(() -> !metropolis.centers().instances().gate().hasEnoughInstances());
         metropolis.setDrained(metropolis, false);
 
         awaitHeroes(metropolis, before, Duration.ZERO);

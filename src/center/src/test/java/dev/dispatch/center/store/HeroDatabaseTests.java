@@ -236,7 +236,7 @@ class HeroDatabaseTests {
             save(batch, heroes);
             for (WorkerSnapshot hero : heroes) {
                 WorkerSnapshot old = states.get(hero.name());
-                if (old == null || database.replaces(old, hero)) {
+                if (old == null || HeroWriter.replaces(old, hero)) {
                     states.put(hero.name(), hero);
                     runs.put(hero.name(), batch);
                 }
@@ -261,8 +261,8 @@ class HeroDatabaseTests {
     @Test
     void centerJoinsRunThatWasAliveTenSecondsAgo() {
         assertThat(open(database, NOW)).isEqualTo(new Run(1, NOW, NOW, 0, PARTITIONS, RULES));
-        database.runs().alive(1, NOW + 5_000);
-        database.runs().alive(1, NOW + 4_000);
+        database.runs().recordHeartbeat(1, NOW + 5_000);
+        database.runs().recordHeartbeat(1, NOW + 4_000);
 
         assertThat(open(center("dispatch"), NOW - 5_000).number()).isEqualTo(1);
         assertThat(open(center("dispatch"), NOW + 15_000).number()).isEqualTo(1);

@@ -73,7 +73,7 @@ class NewNumberTests {
                     Map.of(
                             new RosterId(HeroDatabase.KIND, 0),
                             Roster.merge(roster, other).living()));
-            database.runs().alive(run.number(), 16_000);
+            database.runs().recordHeartbeat(run.number(), 16_000);
             HeroRoster loaded = database.load(0, 16_000, true);
 
             WorkerSnapshot batman = Objects.requireNonNull(loaded.find("Batman"));

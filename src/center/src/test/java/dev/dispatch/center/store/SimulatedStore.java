@@ -15,6 +15,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.save.StoreTable.Row;
 import dev.dispatch.engine.save.WriteBehindLoop;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.TestSettings;
 import java.time.InstantSource;
@@ -71,12 +72,13 @@ public final class SimulatedStore {
                 TurnRules rules,
                 boolean resumes,
                 ErrorHandler failures) {
-            HeroDatabase own = new HeroDatabase(source, Dialect.SQLITE, "memory", "dispatch", rules) {
+            Database remote = new Database(source, Dialect.SQLITE, "memory", HeroDatabase.names("dispatch")) {
                 @Override
                 public <T> T write(Function<JdbcTemplate, T> statements) {
                     return connection.write(() -> super.write(statements), saved);
                 }
-
+            };
+            HeroDatabase own = new HeroDatabase(remote, "dispatch", rules) {
                 @Override
                 Map<Row, String> save(int number, Map<RosterId, List<WorkerSnapshot>> heroes) {
                     saved = new TreeMap<>();

@@ -6,6 +6,7 @@ import com.hazelcast.config.MaxSizePolicy;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.membership.InstanceQuery;
+import dev.dispatch.engine.outbox.OutboxTypes;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.ProtocolTypes;
@@ -42,6 +43,7 @@ class EmbeddedInstance {
                     new MapConfig(TurnRunner.RATES).setBackupCount(0).setAsyncBackupCount(1));
             CompactType.register(config, ProtocolTypes.ofWorkers());
             InstanceQuery.configure(config);
+            CompactType.register(config, OutboxTypes.all());
             KindDirectory.configure(config);
             Acknowledgments.configure(config);
         };

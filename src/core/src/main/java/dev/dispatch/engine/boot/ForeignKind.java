@@ -5,7 +5,7 @@ import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.SettingNames;
 import dev.dispatch.engine.state.StateCodec;
@@ -61,7 +61,7 @@ final class ForeignKind implements OutboxRelay.Kind {
 
     /** The row waits, because only the bean knows the schedule of the new state. */
     @Override
-    public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, Result row) {
+    public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
         return null;
     }
 

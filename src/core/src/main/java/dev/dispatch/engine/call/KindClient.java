@@ -10,7 +10,7 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.WorkerPager;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -98,7 +98,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     }
 
     @Override
-    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, Result row) {
-        return workers.updater.commands.forOutboxRow(worker, row.asNewWorker());
+    public WorkerCommand.UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
+        return workers.updater.commands.forOutboxRow(worker, row);
     }
 }

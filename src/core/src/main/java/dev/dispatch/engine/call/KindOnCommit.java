@@ -6,9 +6,7 @@ import dev.dispatch.engine.outbox.OutboxWriter;
 import dev.dispatch.engine.outbox.Transactions;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
@@ -58,12 +56,12 @@ final class KindOnCommit<S> implements OnCommit<S> {
 
     @Override
     public void run(String name) {
-        submit(Operation.RUN, nameOnly(name), () -> workers.run(name));
+        submit(Operation.RUN, workers.encoder.checkName(name), null, () -> workers.run(name));
     }
 
     @Override
     public void terminate(String name) {
-        submit(Operation.TERMINATE, nameOnly(name), () -> workers.terminate(name));
+        submit(Operation.TERMINATE, workers.encoder.checkName(name), null, () -> workers.terminate(name));
     }
 
     private NewWorker encode(String name, S state) {
@@ -71,15 +69,15 @@ final class KindOnCommit<S> implements OnCommit<S> {
                 name, state, clock.millis(), 0, workers.encoder.kind().trace());
     }
 
-    private NewWorker nameOnly(String name) {
-        return new NewWorker(workers.encoder.checkName(name), new byte[0], WorkerEntry.Deadline.planned(0, 0));
+    private void submit(Operation operation, NewWorker worker, Runnable plainCall) {
+        submit(operation, worker.name(), worker, plainCall);
     }
 
-    private void submit(Operation operation, NewWorker worker, Runnable plainCall) {
-        OutboxRow row = new OutboxRow(
-                0, new RosterId(kind, rosters.key(worker.name())), operation, clock.millis(), Result.ofNew(worker));
+    private void submit(Operation operation, String name, @Nullable NewWorker worker, Runnable plainCall) {
+        OutboxRow row =
+                new OutboxRow(0, new RosterId(kind, rosters.key(name)), operation, clock.millis(), name, worker);
         boolean isFollowed = Transactions.isFollowed();
-        if (isFollowed && (operation == Operation.ENLIST || operation == Operation.PUT)) {
+        if (isFollowed && worker != null) {
             workers.enlister.reserve(worker); // nothing can refuse it after the commit
         }
         OutboxWriter writer = outbox;
@@ -91,7 +89,7 @@ final class KindOnCommit<S> implements OnCommit<S> {
             return;
         }
         if (operation == Operation.PUT) {
-            workers.updater.requireReplaceable(worker.name());
+            workers.updater.requireReplaceable(name);
         }
         if (writer != null && !hasWarnedOfCallback.getAndSet(true)) {
             log.warn(
@@ -107,7 +105,7 @@ final class KindOnCommit<S> implements OnCommit<S> {
                 log.error(
                         "A transaction has committed, but its {} of {} ({}) failed; nothing retries it",
                         operation,
-                        worker.name(),
+                        name,
                         kind,
                         e);
             }

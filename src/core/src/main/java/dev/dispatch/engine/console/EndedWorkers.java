@@ -23,13 +23,16 @@ record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
         return inRosters(Set.of(key), name)
                 .filter(ended -> ended.name().equals(name))
                 .findFirst()
-                .or(() -> store.flatMap(opened -> opened.findEnded(client.kind().name(), key, name, since())));
+                .or(() -> store.flatMap(
+                        opened -> opened.reader().findEnded(client.kind().name(), key, name, since())));
     }
 
     /** The latest first. */
     Roster.Slice page(PageRequest page) {
         if (store.isPresent()) {
-            return store.get().listEnded(client.kind().name(), page.search(), since(), page.page(), page.size());
+            return store.get()
+                    .reader()
+                    .listEnded(client.kind().name(), page.search(), since(), page.page(), page.size());
         }
         Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
         List<WorkerSnapshot> all = inRosters(client.rosters().keys(), page.search())

@@ -15,7 +15,7 @@ record OutboxController(Supplier<Optional<WorkerStore>> store) {
     ServerResponse list(ServerRequest request) {
         Http.parameters(request);
         long now = System.currentTimeMillis();
-        return Http.json(store.get().map(WorkerStore::outboxBacklog).orElse(List.of()).stream()
+        return Http.json(store.get().map(opened -> opened.reader().outboxBacklog()).orElse(List.of()).stream()
                 .map(each -> new BacklogResource(each.kind(), each.rows(), Math.max(0, now - each.oldestAt())))
                 .toList());
     }

@@ -1,9 +1,11 @@
 package dev.dispatch.engine.outbox;
 
 /**
- * Where the relay reads its next page. That is the beginning of the outbox, unless rows wait there. Then the cursor passes them, and returns
- * when as many other rows are applied. So any number of waiting rows blocks no others, and a stream of new rows delays no retry for good. Not
- * thread-safe.
+ * Where the relay reads its next page. Not thread-safe.
+ *
+ * <p>Usually this is the beginning of the outbox. If rows there cannot be applied yet, the cursor moves past them, so that they
+ * block no other rows. It returns to the beginning when it has applied as many rows as it has passed. So a steady stream of new
+ * rows cannot starve the waiting ones.
  */
 public final class OutboxCursor {
     public static final long START = Long.MIN_VALUE;

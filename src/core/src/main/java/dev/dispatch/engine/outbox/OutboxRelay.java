@@ -1,12 +1,11 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.registry.protocol.ApplyOutbox;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Results;
+import dev.dispatch.engine.roster.NewWorker;
+import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerLookup;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -14,7 +13,6 @@ import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.save.Relay;
 import dev.dispatch.engine.save.RosterRequests;
-import dev.dispatch.engine.sql.Database;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,20 +32,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the rows of the outbox to the rosters of this instance, for each name in the order of their ids. Ids are not in the order of
- * commits, so it keeps returning to the beginning; a save deletes the rows. A {@link CommitLoop} calls it. Not thread-safe.
+ * Applies the rows of the outbox to the rosters of this instance. The rows of one worker are applied in the order of their ids.
+ * A row is deleted by the save that stores its effect. Not thread-safe: only the save loop calls it.
+ *
+ * <p>A row with a low id can commit late. So the relay keeps no offset, but reads from the beginning again; see {@link
+ * OutboxCursor}.
  */
 public final class OutboxRelay implements Relay {
 
     public static final int PAGE = 500;
 
-    /** The first step of the loop after this time finds rows whose process has ended between the commit and the wake-up call. */
+    /** How often to poll. A wake-up call is lost if its process ends right after the commit. */
     private static final long POLL_MILLIS = 1_000;
 
     /** How soon a row is tried again whose worker was busy. */
     private static final long RETRY_MILLIS = 200;
 
-    /** A short turn has ended by then, so one save has the row and the turn. */
+    /** How soon applied rows are saved. A short turn has ended by then, so one save covers both the row and the turn. */
     private static final long SAVE_MILLIS = 20;
 
     private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
@@ -59,17 +60,17 @@ public final class OutboxRelay implements Relay {
         boolean isWritable();
 
         /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
-        WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, Result row);
+        WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
     }
 
-    private record Name(RosterId roster, String worker) {}
+    private record WorkerKey(RosterId roster, String worker) {}
 
-    /** Reads the first rows of some rosters after an id; {@code ofMany} says that the last page was full. */
-    public interface Pages {
-        List<Outbox.Committed> read(Set<RosterId> rosters, long after, boolean ofMany);
+    /** Reads the first rows of some rosters after an id; {@code expectsMany} says that the last page was full. */
+    public interface PageReader {
+        List<PendingRow> read(Set<RosterId> rosters, long after, boolean expectsMany);
     }
 
-    private final Pages pages;
+    private final PageReader pages;
     private final Map<String, Kind> kinds;
     private final InstantSource clock;
 
@@ -77,20 +78,15 @@ public final class OutboxRelay implements Relay {
     private final Set<String> unknownOperations = new HashSet<>();
 
     private long polledAt;
-    private boolean hasRest;
+    private boolean hasWaitingRows;
     private boolean isPageFull;
 
     /** {@code kinds} may grow later. */
-    public OutboxRelay(Database database, Map<String, Kind> kinds, InstantSource clock) {
-        this(
-                (rosters, after, ofMany) -> ofMany
-                        ? Outbox.firstOfMany(database, rosters, after, PAGE)
-                        : Outbox.first(database, rosters, after, PAGE),
-                kinds,
-                clock);
+    public OutboxRelay(OutboxTable table, Map<String, Kind> kinds, InstantSource clock) {
+        this((rosters, after, expectsMany) -> table.readPage(rosters, after, PAGE, expectsMany), kinds, clock);
     }
 
-    public OutboxRelay(Pages pages, Map<String, Kind> kinds, InstantSource clock) {
+    public OutboxRelay(PageReader pages, Map<String, Kind> kinds, InstantSource clock) {
         this.pages = pages;
         this.kinds = kinds;
         this.clock = clock;
@@ -99,7 +95,7 @@ public final class OutboxRelay implements Relay {
     /** Whether to look for rows although no commit has asked for it. */
     @Override
     public boolean isDue() {
-        return hasRest || Math.abs(clock.millis() - polledAt) >= POLL_MILLIS;
+        return hasWaitingRows || Math.abs(clock.millis() - polledAt) >= POLL_MILLIS;
     }
 
     /**
@@ -110,35 +106,35 @@ public final class OutboxRelay implements Relay {
     @Override
     public long apply(Map<RosterId, Mark> loaded, RosterRequests requests) {
         polledAt = clock.millis();
-        hasRest = true;
+        hasWaitingRows = true;
         Set<RosterId> writable = new HashSet<>(loaded.keySet());
         writable.removeIf(id -> !kinds.containsKey(id.kind()) || !kind(id).isWritable());
-        List<Outbox.Committed> page = writable.isEmpty() ? List.of() : pages.read(writable, cursor.after(), isPageFull);
+        List<PendingRow> page = writable.isEmpty() ? List.of() : pages.read(writable, cursor.after(), isPageFull);
         isPageFull = page.size() == PAGE;
-        Map<Name, Queue<Outbox.Committed>> rows = new LinkedHashMap<>();
-        page.forEach(
-                row -> rows.computeIfAbsent(new Name(row.roster(), row.worker().name()), name -> new ArrayDeque<>())
-                        .add(row));
+        Map<WorkerKey, Queue<PendingRow>> rows = new LinkedHashMap<>();
+        page.forEach(row -> rows.computeIfAbsent(
+                        new WorkerKey(row.roster(), row.worker().name()), name -> new ArrayDeque<>())
+                .add(row));
         int applied = 0;
         while (!rows.isEmpty()) {
             rows.keySet()
                     .removeIf(name -> !writable.contains(name.roster())
                             || !kind(name.roster()).isWritable());
-            applied += applyFirst(rows, loaded, requests);
+            applied += applyNextRowOfEachWorker(rows, loaded, requests);
         }
         if (isPageFull) {
             cursor.advance(page.get(PAGE - 1).receipt().id(), applied, PAGE - applied);
             return 0;
         }
-        hasRest = applied < page.size() || cursor.after() != OutboxCursor.START;
+        hasWaitingRows = applied < page.size() || cursor.after() != OutboxCursor.START;
         cursor.rewind();
-        return applied > 0 ? SAVE_MILLIS : hasRest ? RETRY_MILLIS : POLL_MILLIS;
+        return applied > 0 ? SAVE_MILLIS : hasWaitingRows ? RETRY_MILLIS : POLL_MILLIS;
     }
 
     /** Applies and removes the first row of each name, and returns how many are applied. If a row must wait, it removes all rows of its name. */
-    private int applyFirst(
-            Map<Name, Queue<Outbox.Committed>> rows, Map<RosterId, Mark> loaded, RosterRequests requests) {
-        Map<Name, WorkerLookup> present = findReplaced(rows, requests);
+    private int applyNextRowOfEachWorker(
+            Map<WorkerKey, Queue<PendingRow>> rows, Map<RosterId, Mark> loaded, RosterRequests requests) {
+        Map<WorkerKey, WorkerLookup> present = findReplaced(rows, requests);
         long now = clock.millis();
         Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
         rows.forEach((name, queue) -> {
@@ -156,7 +152,7 @@ public final class OutboxRelay implements Relay {
                 if (refused == null
                         || LongStream.of(refused)
                                 .anyMatch(row -> row == change.row().id())) {
-                    rows.remove(new Name(id, change.row().name()));
+                    rows.remove(new WorkerKey(id, change.row().name()));
                 }
             }
         });
@@ -165,29 +161,28 @@ public final class OutboxRelay implements Relay {
         return applied;
     }
 
-    /** Reads the workers whose next row is a put: their deadline depends on the one that they have. */
-    private Map<Name, WorkerLookup> findReplaced(Map<Name, Queue<Outbox.Committed>> rows, RosterRequests requests) {
-        Map<Name, Queue<Outbox.Committed>> puts = new LinkedHashMap<>(rows);
+    /** Reads the workers whose next row is a put, because their new deadline depends on the present one. */
+    private Map<WorkerKey, WorkerLookup> findReplaced(Map<WorkerKey, Queue<PendingRow>> rows, RosterRequests requests) {
+        Map<WorkerKey, Queue<PendingRow>> puts = new LinkedHashMap<>(rows);
         puts.values().removeIf(queue -> !isPut(queue.element()));
-        return requests.<Name, WorkerLookup>ask(
+        return requests.<WorkerKey, WorkerLookup>ask(
                         puts.keySet(),
                         name -> new RosterRequests.Request<>(name.roster(), new RosterQuery.FindWorker(name.worker())))
                 .given();
     }
 
-    private static boolean isPut(Outbox.Committed row) {
+    private static boolean isPut(PendingRow row) {
         return row.operation().equals(OutboxRow.Operation.PUT.name());
     }
 
-    private ApplyOutbox.Change change(Outbox.Committed row, @Nullable WorkerSnapshot replaced, long now) {
+    private ApplyOutbox.Change change(PendingRow row, @Nullable WorkerSnapshot replaced, long now) {
         int put = replaced == null ? 1 : WorkerRoster.Update.MADE.ordinal();
         return new ApplyOutbox.Change(
                 row.receipt(), command(row, replaced, now), isPut(row) ? put : ApplyOutbox.ANY, row.isFollowed());
     }
 
     /** Null if this instance cannot apply the row. */
-    private @Nullable RosterCommand<Integer> command(
-            Outbox.Committed row, @Nullable WorkerSnapshot replaced, long now) {
+    private @Nullable RosterCommand<Integer> command(PendingRow row, @Nullable WorkerSnapshot replaced, long now) {
         Optional<OutboxRow.Operation> operation = OutboxRow.Operation.named(row.operation());
         if (operation.isEmpty()) {
             if (unknownOperations.add(row.operation())) {
@@ -206,7 +201,7 @@ public final class OutboxRelay implements Relay {
             case ENLIST, PUT ->
                 replaced != null
                         ? kind(row.roster()).replacement(replaced, row.worker())
-                        : new WorkerCommand.EnlistWorkers(id, Results.of(List.of(row.worker())), row.enlistAt());
+                        : new WorkerCommand.EnlistWorkers(id, NewWorkers.of(List.of(row.worker())), row.enlistAt());
             case RUN -> new WorkerCommand.SteerWorkers(id, named, WorkerRoster.Steering.RUN, now);
             case TERMINATE -> new RosterCommand.Terminate(id, named, now);
         };

@@ -1,7 +1,6 @@
 package dev.dispatch.engine.outbox;
 
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.WakeStore;
 import dev.dispatch.worker.Workers;
 import java.util.HashSet;
 import java.util.Map;
@@ -18,7 +17,7 @@ public final class OutboxWriter {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private record Committed(OutboxWriter writer, int key) implements Transactions.Action {
+    private record WakeAfterCommit(OutboxWriter writer, int key) implements Transactions.Action {
 
         @Override
         public void run(boolean isLate) {
@@ -33,10 +32,10 @@ public final class OutboxWriter {
     private final Outbox outbox;
     private final Rosters rosters;
 
-    /** The rosters to wake when the call that is under way has ended. */
-    private final Set<Integer> next = new HashSet<>();
+    /** Collects rosters while a wake-up call is under way, so that many commits share the next call. */
+    private final Set<Integer> rostersToWake = new HashSet<>();
 
-    private boolean isCalling;
+    private boolean isSending;
 
     public OutboxWriter(Outbox outbox, Rosters rosters) {
         this.outbox = outbox;
@@ -45,15 +44,15 @@ public final class OutboxWriter {
 
     /** Writes a row in the present transaction; returns false if that is on another database. */
     public boolean add(OutboxRow row) {
-        if (!outbox.isInTransaction()) {
+        if (!outbox.boundConnection().isInTransaction()) {
             return false;
         }
-        if (outbox.isTransactionEnded()) {
+        if (outbox.boundConnection().hasTransactionEnded()) {
             outbox.addAndCommit(row);
             wake(row.roster().key());
         } else {
             outbox.add(row);
-            Transactions.afterCommit(new Committed(this, row.roster().key()));
+            Transactions.afterCommit(new WakeAfterCommit(this, row.roster().key()));
         }
         return true;
     }
@@ -69,28 +68,28 @@ public final class OutboxWriter {
 
     private void wake(int key) {
         synchronized (this) {
-            next.add(key);
-            if (isCalling) {
+            rostersToWake.add(key);
+            if (isSending) {
                 return;
             }
-            isCalling = true;
+            isSending = true;
         }
-        call();
+        sendWakeUps();
     }
 
     /** Best effort: each owner also polls. */
-    private void call() {
+    private void sendWakeUps() {
         Set<Integer> keys;
         synchronized (this) {
-            keys = Set.copyOf(next);
-            next.clear();
-            isCalling = !keys.isEmpty();
+            keys = Set.copyOf(rostersToWake);
+            rostersToWake.clear();
+            isSending = !keys.isEmpty();
         }
         if (!keys.isEmpty()) {
-            var unused = rosters.submit(keys, new WakeStore())
+            var unused = rosters.submit(keys, new WakeRelay())
                     .toCompletableFuture()
                     .completeOnTimeout(Map.of(), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                    .whenComplete((answers, failure) -> call());
+                    .whenComplete((answers, failure) -> sendWakeUps());
         }
     }
 }

@@ -1,4 +1,10 @@
-/** The transactional outbox: writes changes in the application's transaction, and relays them to the rosters. */
+/**
+ * The transactional outbox behind {@code onCommit()}.
+ *
+ * <p>{@link OutboxWriter} inserts a row in the transaction of the application, and wakes the owner of the roster after the
+ * commit. There, {@link OutboxRelay} reads the row from the {@link OutboxTable}, and applies it by the command {@link
+ * ApplyOutbox}. The next save stores the worker and deletes the row in one transaction.
+ */
 @NullMarked
 package dev.dispatch.engine.outbox;
 

@@ -1,8 +1,5 @@
 package dev.dispatch.engine.sql;
 
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.InvalidSettingsException;
-import dev.dispatch.engine.settings.StartRefusedException;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
@@ -19,10 +16,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -37,12 +30,14 @@ import org.springframework.util.function.ThrowingSupplier;
 public final class ApplicationDatabase {
     public static final String PLACE = "The database of the application";
 
-    private static final String SETTING = "dispatch.store.data-source";
     private static final Duration NETWORK_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LONG_WAIT = Duration.ofSeconds(1);
     private static final Duration WARNING_PERIOD = Duration.ofMinutes(1);
 
-    /** These give the connections of their target as they are. Another subclass may choose a user or a schema. */
+    /**
+     * These classes pass on the connections of their target unchanged, so the store may bypass them. Others may choose a user or a
+     * schema.
+     */
     private static final Set<Class<?>> PROXIES = Set.of(
             DelegatingDataSource.class, LazyConnectionDataSourceProxy.class, TransactionAwareDataSourceProxy.class);
 
@@ -51,16 +46,10 @@ public final class ApplicationDatabase {
 
     private static final Logger log = LoggerFactory.getLogger(ApplicationDatabase.class);
 
-    /** The bean, on which the transactions of the application run. */
-    public final DataSource bean;
-
     /** What the store uses. A failure to connect is a {@link StoreException}. */
-    public final DataSource connections;
+    private final DataSource connections;
 
-    /** The same, without a connection that stays open. */
-    public final DataSource source;
-
-    public final Duration networkTimeout;
+    private final Duration networkTimeout;
 
     private final boolean checksSettings;
     private final boolean hasOneConnection;
@@ -80,7 +69,7 @@ public final class ApplicationDatabase {
 
     private ApplicationDatabase(DataSource bean, Duration networkTimeout, boolean checksSettings) {
         this.checksSettings = checksSettings;
-        this.bean = bean;
+
         this.networkTimeout = networkTimeout;
         DataSource pool = withoutProxies(bean);
         Optional<HikariConnector> hikari = ClassUtils.isPresent(
@@ -89,59 +78,26 @@ public final class ApplicationDatabase {
                 : Optional.empty();
         Optional<HikariConnector> own = hikari.filter(HikariConnector::allowsAnotherConnection);
         this.hasOneConnection = hikari.isPresent() && own.isEmpty();
-        this.source = new DelegatingDataSource(pool) {
+        DataSource source = new DelegatingDataSource(pool) {
             @Override
             public Connection getConnection() {
                 try {
-                    return recognize(
+                    return detectDialect(
                             own.isPresent() ? own.get().connect(networkTimeout.multipliedBy(2)) : borrow(pool));
                 } catch (SQLException e) {
-                    throw explain(e);
+                    throw translate(e);
                 }
             }
         };
         this.connections = own.isPresent() ? new Connections(source, null, own.get()::expiry) : source;
     }
 
-    /**
-     * The bean that {@code dispatch.store.data-source} names; else the primary or only one.
-     *
-     * @throws StartRefusedException if there is no such bean
-     */
-    public static DataSource dataSource(BeanFactory application, DispatchProperties.Store settings) {
-        String name = settings.dataSource();
-        DataSource chosen = name == null
-                ? application.getBeanProvider(DataSource.class).getIfUnique()
-                : application.containsBean(name) && application.getBean(name) instanceof DataSource named
-                        ? named
-                        : null;
-        if (chosen != null) {
-            return chosen;
-        }
-        String names = application instanceof ListableBeanFactory beans
-                ? String.join(", ", BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, DataSource.class))
-                : "";
-        if (names.isEmpty()) {
-            throw new StartRefusedException("dispatch.store.type=application needs a DataSource bean");
-        }
-        throw name == null
-                ? new StartRefusedException(
-                        "dispatch.store.type=application needs one DataSource bean; set %s to one of %s"
-                                .formatted(SETTING, names))
-                : new InvalidSettingsException(SETTING, name, "must be one of the DataSource beans: " + names);
+    /** Returns the access to these tables. Does not connect. */
+    public Database withTables(TableNames names) {
+        return new Database(connections, this::dialect, PLACE, names, new NetworkTimeout(networkTimeout, false));
     }
 
-    /**
-     * Has Flyway, Liquibase and {@code schema.sql} run, which lazy initialization puts off. Flyway refuses a schema that has other tables
-     * first. Spring Boot lets each {@code JdbcTemplate} depend on them.
-     */
-    public static void awaitMigrations(BeanFactory application) {
-        if (application instanceof ListableBeanFactory beans) {
-            beans.getBeansOfType(JdbcOperations.class, false, true);
-        }
-    }
-
-    private static StoreException explain(SQLException failure) {
+    private static StoreException translate(SQLException failure) {
         Optional<SQLException> refusal = LoginRefusal.in(failure);
         boolean isAway = failure instanceof SQLTransientException
                 || failure.getSQLState() == null
@@ -174,7 +130,7 @@ public final class ApplicationDatabase {
         }
     }
 
-    /** Not by {@code toString}, in which some pools print their URL with its password. */
+    /** Names a pool for the log. It avoids {@code toString}, in which some pools print their URL with its password. */
     private static String name(DataSource pool) {
         BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(pool);
         String type = ClassUtils.getUserClass(pool).getName();
@@ -184,7 +140,7 @@ public final class ApplicationDatabase {
     }
 
     /** Connects, unless a connection has been made before. */
-    public Dialect dialect() {
+    private Dialect dialect() {
         if (dialect == null) {
             JdbcUtils.closeConnection(
                     ThrowingSupplier.<Connection>of(connections::getConnection).get());
@@ -192,7 +148,7 @@ public final class ApplicationDatabase {
         return Objects.requireNonNull(dialect);
     }
 
-    private Connection recognize(Connection connection) throws SQLException {
+    private Connection detectDialect(Connection connection) throws SQLException {
         try {
             if (dialect == null) {
                 dialect = dialect(connection.getMetaData());

@@ -33,12 +33,10 @@ public abstract class Dialect {
     static final String DISK_FULL = "The disk of %s is full; free some space";
 
     /** A server ends a save that is silent for this long, so that a frozen instance does not block a takeover. */
-    static final Duration SAVE_SILENCE = Duration.ofSeconds(3);
+    static final Duration SAVE_IDLE_TIMEOUT = Duration.ofSeconds(3);
 
     /** How long a save waits for a lock. It outlasts the locks of a frozen instance. */
-    static final Duration SAVE_LOCK_WAIT = SAVE_SILENCE.plusSeconds(1);
-
-    static final String SELECT_EPOCH = "SELECT epoch FROM dispatch_cluster WHERE name = ?";
+    static final Duration SAVE_LOCK_TIMEOUT = SAVE_IDLE_TIMEOUT.plusSeconds(1);
 
     /** The folder of the scripts. */
     public final String name;
@@ -50,13 +48,17 @@ public abstract class Dialect {
     /**
      * Begins a transaction that writes, on a connection with auto-commit.
      *
-     * @param silence after which a server ends the transaction, or the locks of a dead connection would stay for hours; zero for never
+     * @param idleTimeout after this idle time, the server ends the transaction; zero for never. Without a limit, the locks of a dead
+     *     connection would stay for hours
      */
-    abstract void beginWrite(JdbcTemplate jdbc, Duration silence);
+    abstract void beginWrite(JdbcTemplate jdbc, Duration idleTimeout);
 
-    /** Begins a {@link Commit}. SQLite and H2 cannot limit its silence, and take the timeout for locks from the connection. */
+    /**
+     * Begins a save, with {@link #SAVE_IDLE_TIMEOUT} and {@link #SAVE_LOCK_TIMEOUT}. SQLite and H2 cannot end an idle transaction, and take
+     * the lock timeout from the connection.
+     */
     void beginSave(Pipeline pipeline) {
-        beginWrite(pipeline.jdbc(), SAVE_SILENCE);
+        beginWrite(pipeline.jdbc(), SAVE_IDLE_TIMEOUT);
     }
 
     /** Restores the session after {@link #beginWrite} or {@link #beginSave}, and the end of its transaction. */
@@ -68,7 +70,7 @@ public abstract class Dialect {
     /** The schemas in which the connection looks for tables, in that order. */
     abstract List<String> searchPath(JdbcTemplate jdbc);
 
-    /** The schemas that have all of these tables. Empty in a database whose connections name one schema, as there is nothing to choose. */
+    /** The schemas that have all of these tables. Empty if the database has no search path, because then there is nothing to choose. */
     List<String> schemasWith(JdbcTemplate jdbc, List<String> tables) {
         return List.of();
     }
@@ -80,23 +82,32 @@ public abstract class Dialect {
     /** An expression for the time of the database, in epoch milliseconds. */
     public abstract String now();
 
-    /** Reads the epoch of a cluster, and keeps others from changing it until the transaction ends. */
-    public abstract void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch);
+    /**
+     * Reads a number from a row of a table, and keeps others from changing that row until the transaction ends.
+     *
+     * @param select a query whose only parameter is the key
+     */
+    public abstract void selectForShare(
+            Pipeline pipeline, String table, String select, String key, LongConsumer result);
 
-    /** After a save has failed, ends the saves of frozen instances that {@link #SAVE_SILENCE} has not ended. */
-    public void endStalledSaves(Database store, SQLException failure) {}
+    /** If a save has failed because a frozen instance holds locks on this table, ends the session of that instance. */
+    public void endStalledSaves(Database store, String table, SQLException failure) {}
 
-    /** Returns a check that fails if later statements of this transaction violate a deferred constraint, as a failed save may have done. */
+    /**
+     * Returns a check of deferred constraints, which a database would otherwise check only at the commit.
+     *
+     * @param failure of the save whose cause is being searched
+     */
     Runnable deferredCheck(JdbcTemplate jdbc, SQLException failure) {
         return () -> {};
     }
 
-    /** Undoes all since the statement {@code savepoint}. The transaction and the savepoint stay. */
+    /** Rolls back to a savepoint, given as the statement that has created it. The transaction and the savepoint stay. */
     void rollBackTo(JdbcTemplate jdbc, String savepoint) {
         jdbc.execute("ROLLBACK TO " + savepoint);
     }
 
-    /** A pool may be set to read uncommitted rows. PostgreSQL and SQLite never show them. */
+    /** Raises the isolation level if a pool has set it to READ UNCOMMITTED. PostgreSQL and SQLite never show uncommitted rows. */
     public final JdbcTemplate committedOnly(JdbcTemplate jdbc) {
         if (this != POSTGRESQL && this != SQLITE) {
             jdbc.execute((ConnectionCallback<Connection>) connection -> {
@@ -109,7 +120,7 @@ public abstract class Dialect {
         return jdbc;
     }
 
-    /** Ends a query of at most so many rows. */
+    /** The clause that limits the rows of a query. */
     public String limit(int rows) {
         return " LIMIT " + rows;
     }
@@ -119,32 +130,43 @@ public abstract class Dialect {
         return limit(rows) + " OFFSET " + skipped;
     }
 
-    /** A condition for the rows after {@code :kind, :roster, :name}, with a plan that walks the primary key. */
-    public String afterKey() {
-        return "(kind, roster, name) > (:kind, :roster, :name)";
+    /**
+     * A condition for keyset pagination over a primary key of three columns. It selects the rows after the key in the named
+     * parameters, which have the names of the columns.
+     */
+    public String afterKey(String first, String second, String third) {
+        return "(%1$s, %2$s, %3$s) > (:%1$s, :%2$s, :%3$s)".formatted(first, second, third);
     }
 
-    /** Whether {@link #afterKey} ends with the last row of its kind. If not, the database must sort kinds as {@link RosterId} does. */
-    public boolean pagesByKind() {
+    /**
+     * Whether {@link #afterKey} selects only rows with the same value in the first column. If not, the database sorts texts by code
+     * points.
+     */
+    public boolean pagesWithinFirstColumn() {
         return false;
     }
 
-    /** Orders the ended workers of one kind by their index. With {@code kind} in this list, MariaDB would sort all of them. */
-    public String latestEndFirst() {
-        return " ORDER BY ended_at DESC, name DESC";
+    /**
+     * An ORDER BY clause that reads an index backwards. It omits the fixed column, because MariaDB would sort all rows otherwise.
+     *
+     * @param fixedColumn the first column of the index, which the query compares with one value
+     * @param order the other columns, each with DESC
+     */
+    public String orderByIndexDescending(String fixedColumn, String order) {
+        return " ORDER BY " + order;
     }
 
-    /** Deletes at most so many rows that meet a condition. */
+    /** Returns a statement that deletes at most so many rows that meet a condition. */
     public abstract String delete(Upsert table, String condition, int rows);
 
-    /** Saves rows with distinct keys. */
-    public abstract void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows);
+    /** Inserts or replaces rows. Their keys must be distinct. */
+    public abstract void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows);
 
     /**
      * The type of a column with the time of the insertion, for the history of scripts. Empty if DDL is not transactional: such a database
      * gets no history, and its scripts must be idempotent.
      */
-    Optional<String> historyTimestamp() {
+    Optional<String> historyTimestampType() {
         return Optional.empty();
     }
 
@@ -155,23 +177,28 @@ public abstract class Dialect {
     void prepare(JdbcTemplate jdbc) {}
 
     /** Why the database would not keep names exactly, and the remedy. The text follows the place of the store. */
-    Optional<String> inexactness(JdbcTemplate jdbc) {
+    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         return Optional.empty();
     }
 
     /** Checks a table, or the whole database if that is null, and returns the first defect. */
-    Optional<String> defect(JdbcTemplate jdbc, @Nullable String table) {
+    Optional<String> findDamage(JdbcTemplate jdbc, @Nullable String table) {
         return Optional.empty();
+    }
+
+    /** Whether a statement failed because it adds a column that exists. For databases without {@code ADD COLUMN IF NOT EXISTS}. */
+    boolean isDuplicateColumn(SQLException failure) {
+        return false;
     }
 
     /** Whether a save may have failed only because of one of its rows. */
     public abstract boolean rejectsRow(SQLException failure);
 
-    /** Explains a failure that somebody must mend; null for others. */
+    /** The message for a failure that needs an operator, as a format for the place and the cause. Null for other failures. */
     public abstract @Nullable String remedy(SQLException failure);
 
     /** Says in one line what failed, and how to mend it. */
-    final StoreException explain(String place, SQLException failure) {
+    final StoreException translate(String place, SQLException failure) {
         String remedy = remedy(failure);
         String text = remedy == null ? "%s failed: %s" : remedy;
         boolean permanent = remedy != null && !remedy.equals(LOCKED);

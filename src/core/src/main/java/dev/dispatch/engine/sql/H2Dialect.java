@@ -15,14 +15,14 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration silence) {
+    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
         jdbc.execute("BEGIN");
     }
 
     /** H2 has no shared locks on rows. */
     @Override
-    public void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
-        pipeline.add(SELECT_EPOCH + " FOR UPDATE", List.of(cluster), epoch);
+    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+        pipeline.add(select + " FOR UPDATE", List.of(key), result);
     }
 
     @Override
@@ -52,20 +52,20 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    public String afterKey() {
-        return "kind = :kind AND roster >= :roster AND (roster > :roster OR name > :name)";
+    public String afterKey(String first, String second, String third) {
+        return "%1$s = :%1$s AND %2$s >= :%2$s AND (%2$s > :%2$s OR %3$s > :%3$s)".formatted(first, second, third);
     }
 
     /** H2 sorts by UTF-16, not by code points. */
     @Override
-    public boolean pagesByKind() {
+    public boolean pagesWithinFirstColumn() {
         return true;
     }
 
     /** H2 takes an order from an index only if both begin with the same column. */
     @Override
-    public String latestEndFirst() {
-        return " ORDER BY kind DESC, ended_at DESC, name DESC";
+    public String orderByIndexDescending(String fixedColumn, String order) {
+        return " ORDER BY " + fixedColumn + " DESC, " + order;
     }
 
     @Override
@@ -74,7 +74,7 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    public void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "VARCHAR_CASESENSITIVE", "BIGINT");
         batch(pipeline.jdbc(), table.cached(this, types, () -> merge(table, types)), rows);
     }
@@ -93,7 +93,7 @@ final class H2Dialect extends Dialect {
 
     /** A collation holds for all columns of a database. */
     @Override
-    Optional<String> inexactness(JdbcTemplate jdbc) {
+    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         return jdbc
                 .queryForList(
                         "SELECT SETTING_VALUE FROM INFORMATION_SCHEMA.SETTINGS WHERE SETTING_NAME = 'COLLATION' AND SETTING_VALUE <> 'OFF'",

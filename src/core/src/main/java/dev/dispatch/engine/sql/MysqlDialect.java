@@ -17,7 +17,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** MySQL 8.0.19 and later, by its own driver or that of MariaDB. */
 public class MysqlDialect extends Dialect {
-    /** Of one statement, unless a single row is larger. With {@link #VALUE_BYTES}, it stays below the limit of 65,535 parameters. */
+    /**
+     * The largest size of a statement, unless a single row is larger. Each value counts at least {@link #VALUE_BYTES}, so a
+     * statement also stays below the limit of 65,535 parameters.
+     */
     private static final int STATEMENT_BYTES = 1 << 20;
 
     /** Enough for a number, or for the quotes of a text, with a separator. */
@@ -36,16 +39,16 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration silence) {
-        begin(jdbc, silence.isZero() ? "" : ", wait_timeout = " + silence.toSeconds());
+    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
+        begin(jdbc, idleTimeout.isZero() ? "" : ", wait_timeout = " + idleTimeout.toSeconds());
     }
 
     @Override
     void beginSave(Pipeline pipeline) {
-        long lockWait = SAVE_LOCK_WAIT.toSeconds();
+        long lockWait = SAVE_LOCK_TIMEOUT.toSeconds();
         begin(
                 pipeline.jdbc(),
-                ", wait_timeout = " + SAVE_SILENCE.toSeconds() + ", innodb_lock_wait_timeout = " + lockWait
+                ", wait_timeout = " + SAVE_IDLE_TIMEOUT.toSeconds() + ", innodb_lock_wait_timeout = " + lockWait
                         + ", lock_wait_timeout = " + lockWait);
     }
 
@@ -67,8 +70,8 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    public void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
-        pipeline.add(SELECT_EPOCH + " LOCK IN SHARE MODE", List.of(cluster), epoch);
+    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+        pipeline.add(select + " LOCK IN SHARE MODE", List.of(key), result);
     }
 
     @Override
@@ -87,13 +90,17 @@ public class MysqlDialect extends Dialect {
         return '`' + identifier.replace("`", "``") + '`';
     }
 
-    /** A comparison of rows is no range to MySQL. With {@code kind = :kind} for all, MariaDB reads each page from the kind's first row. */
+    /**
+     * MySQL uses no index range for a comparison of tuples. And if the first column were only tested for equality, MariaDB would
+     * begin each page at the first row with that value.
+     */
     @Override
-    public String afterKey() {
-        return "(kind > :kind OR kind = :kind AND (roster > :roster OR roster = :roster AND name > :name))";
+    public String afterKey(String first, String second, String third) {
+        return "(%1$s > :%1$s OR %1$s = :%1$s AND (%2$s > :%2$s OR %2$s = :%2$s AND %3$s > :%3$s))"
+                .formatted(first, second, third);
     }
 
-    /** Leaves out the rows of other transactions, so that it cannot deadlock. */
+    /** Skips rows that other transactions have locked, so that it cannot deadlock. */
     @Override
     public String delete(Upsert table, String condition, int rows) {
         return """
@@ -101,9 +108,9 @@ public class MysqlDialect extends Dialect {
                 STRAIGHT_JOIN %1$s AS target USING (%2$s)""".formatted(table.table(), table.key(), condition, rows);
     }
 
-    /** By statements of many rows, as the drivers may send a batch row by row. */
+    /** Uses statements with many rows, because the drivers may send a batch row by row. */
     @Override
-    public void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         JdbcTemplate jdbc = pipeline.jdbc();
         String start = "INSERT INTO " + table.table() + " (" + table.columns() + ") VALUES ";
         String end = table.cached(this, List.of(), () -> onDuplicateKey(table.assignments()));
@@ -149,14 +156,19 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    Optional<String> inexactness(JdbcTemplate jdbc) {
+    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         String emoji = Character.toString(0x1F9B8);
         return emoji.equals(jdbc.queryForObject("SELECT CONVERT(? USING utf8mb4)", String.class, emoji))
                 ? Optional.empty()
                 : Optional.of("has connections whose character set lacks characters of names; connect with utf8mb4");
     }
 
-    /** A wrong value, a constraint or a trigger. The codes are those with other states: a wrong character, a signal, a check. */
+    @Override
+    boolean isDuplicateColumn(SQLException failure) {
+        return failure.getErrorCode() == 1060;
+    }
+
+    /** A wrong value, a constraint or a trigger. Three errors have another SQLState: a wrong character, a signal and a failed check. */
     @Override
     public boolean rejectsRow(SQLException failure) {
         return String.valueOf(failure.getSQLState()).matches("2[23].*")

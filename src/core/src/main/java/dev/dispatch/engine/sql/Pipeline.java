@@ -27,7 +27,7 @@ public final class Pipeline {
         this.joinsStatements = dialect == Dialect.POSTGRESQL;
     }
 
-    public void add(String sql) {
+    void add(String sql) {
         add(sql, List.of(), count -> {});
     }
 

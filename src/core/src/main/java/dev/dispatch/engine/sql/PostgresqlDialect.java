@@ -15,10 +15,10 @@ public final class PostgresqlDialect extends Dialect {
     /** At a stricter level, which a pool or database can have as its default, two saves of one row would fail. */
     private static final String BEGIN = "BEGIN ISOLATION LEVEL READ COMMITTED";
 
-    private static final String LIMIT_SILENCE = "SET LOCAL idle_in_transaction_session_timeout = ";
+    private static final String SET_IDLE_TIMEOUT = "SET LOCAL idle_in_transaction_session_timeout = ";
     private static final String LOCK_TIMEOUT = "55P03";
 
-    /** Ends the sessions of this user that have changed marks of this store, and wait for the rest of a statement. */
+    /** Ends the sessions of this user that have changed a table, and wait for the rest of a statement. */
     private static final String END_STALLED = """
             SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND usename = current_user \
             AND state = 'active' AND wait_event = 'ClientRead' AND state_change < now() - ? * interval '1 second' \
@@ -29,15 +29,15 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration silence) {
-        jdbc.execute(silence.isZero() ? BEGIN : BEGIN + "; " + LIMIT_SILENCE + silence.toMillis());
+    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
+        jdbc.execute(idleTimeout.isZero() ? BEGIN : BEGIN + "; " + SET_IDLE_TIMEOUT + idleTimeout.toMillis());
     }
 
     @Override
     void beginSave(Pipeline pipeline) {
         pipeline.add(BEGIN);
-        pipeline.add(LIMIT_SILENCE + SAVE_SILENCE.toMillis());
-        pipeline.add("SET LOCAL lock_timeout = " + SAVE_LOCK_WAIT.toMillis());
+        pipeline.add(SET_IDLE_TIMEOUT + SAVE_IDLE_TIMEOUT.toMillis());
+        pipeline.add("SET LOCAL lock_timeout = " + SAVE_LOCK_TIMEOUT.toMillis());
     }
 
     @Override
@@ -45,19 +45,19 @@ public final class PostgresqlDialect extends Dialect {
         return "(extract(epoch FROM clock_timestamp()) * 1000)::bigint";
     }
 
-    /** Not by {@code FOR SHARE}: that lock overtakes a waiting update, so overlapping saves would starve a change of the member list. */
+    /** Locks the table. A lock by {@code FOR SHARE} overtakes a waiting update, so overlapping readers would starve that update. */
     @Override
-    public void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
-        pipeline.add("LOCK TABLE dispatch_cluster IN SHARE MODE");
-        pipeline.add(PostgresqlStatements.onPrimary(SELECT_EPOCH), List.of(cluster), epoch);
+    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+        pipeline.add("LOCK TABLE " + table + " IN SHARE MODE");
+        pipeline.add(PostgresqlStatements.onPrimary(select), List.of(key), result);
     }
 
     /** A session that has received only a part of a statement is not idle, and no timeout of the server ends it. */
     @Override
-    public void endStalledSaves(Database store, SQLException failure) {
+    public void endStalledSaves(Database store, String table, SQLException failure) {
         if (LOCK_TIMEOUT.equals(failure.getSQLState())) {
-            String marks = store.qualify(" dispatch_marks").strip();
-            var unused = store.query(jdbc -> jdbc.queryForList(END_STALLED, SAVE_SILENCE.toSeconds(), marks));
+            String qualified = store.qualify(" " + table).strip();
+            var unused = store.query(jdbc -> jdbc.queryForList(END_STALLED, SAVE_IDLE_TIMEOUT.toSeconds(), qualified));
         }
     }
 
@@ -85,24 +85,24 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     /**
-     * With any other condition, or with statistics that call the kind rare, PostgreSQL may sort all remaining rows for each page. The subquery
-     * hides the kind from these statistics.
+     * With any other condition, PostgreSQL may sort all remaining rows for each page. It may also do so if its statistics call the
+     * value of the first column rare, so the subquery hides that value.
      */
     @Override
-    public String afterKey() {
-        return "(kind, roster, name) > ((SELECT :kind), :roster, :name)";
+    public String afterKey(String first, String second, String third) {
+        return "(%1$s, %2$s, %3$s) > ((SELECT :%1$s), :%2$s, :%3$s)".formatted(first, second, third);
     }
 
-    /** Leaves out the rows of other transactions, so that it cannot deadlock. */
+    /** Skips rows that other transactions have locked, so that it cannot deadlock. */
     @Override
     public String delete(Upsert table, String condition, int rows) {
         return "DELETE FROM %1$s WHERE (%2$s) IN (SELECT %2$s FROM %1$s WHERE %3$s LIMIT %4$s FOR UPDATE SKIP LOCKED)"
                 .formatted(table.table(), table.key(), condition, rows);
     }
 
-    /** By one statement with an array for each column, which is faster than a batch. */
+    /** Uses one statement with an array for each column, which is faster than a batch. */
     @Override
-    public void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
         String sql = table.cached(
                 this, types, () -> table.onConflict("SELECT * FROM unnest", Upsert.join(types, "?::%s[]", ", ")));
@@ -123,7 +123,7 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     @Override
-    Optional<String> historyTimestamp() {
+    Optional<String> historyTimestampType() {
         return Optional.of("TIMESTAMP DEFAULT now()");
     }
 
@@ -135,7 +135,7 @@ public final class PostgresqlDialect extends Dialect {
 
     /** A database with SQL_ASCII keeps all bytes as they are. */
     @Override
-    Optional<String> inexactness(JdbcTemplate jdbc) {
+    Optional<String> findCharsetProblem(JdbcTemplate jdbc) {
         return Optional.ofNullable(jdbc.queryForObject("SHOW server_encoding", String.class))
                 .filter(encoding -> !Set.of("UTF8", "SQL_ASCII").contains(encoding))
                 .map(
@@ -143,7 +143,7 @@ public final class PostgresqlDialect extends Dialect {
                                 ::formatted);
     }
 
-    /** By the classes of SQLState that are about something else, because a trigger can raise any other. */
+    /** Lists the classes of SQLState that cannot come from a row, because a trigger can raise any other class. */
     @Override
     public boolean rejectsRow(SQLException failure) {
         String state = failure.getSQLState();

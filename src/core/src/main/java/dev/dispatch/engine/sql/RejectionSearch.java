@@ -32,7 +32,7 @@ public final class RejectionSearch<R> {
     }
 
     /** The rejected rows with the reasons. Empty if there are more than {@link Database#MAX_REJECTED}, and no row is accepted. */
-    public Map<R, String> among(List<R> rows) {
+    public Map<R, String> findRejected(List<R> rows) {
         writer.accept(List.of());
         pipeline.flush(); // fails if the reason is no row, such as a missing table
         return rows.isEmpty() || bisect(rows, rows) ? rejected : Map.of();

@@ -1,19 +1,10 @@
 package dev.dispatch.engine.sql;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32;
-import org.springframework.core.io.ClassPathResource;
-import org.springframework.core.io.support.EncodedResource;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.init.ScriptUtils;
 
 /**
  * The scripts that create and upgrade tables. Their history has the format of Flyway, with which released versions open the store.
@@ -70,32 +61,31 @@ public record Schema(String folder, String history, List<String> scripts) {
         upgrade(database, present, true);
     }
 
-    /** The same. Unless it {@code isRecorded} in the history, earlier versions of Dispatch do not refuse the store. */
+    /**
+     * Runs the missing scripts. If {@code isRecorded} is false, the history does not list them, so earlier versions still accept
+     * the store.
+     */
     public void upgrade(Database database, ToIntFunction<JdbcTemplate> present, boolean isRecorded) {
-        database.requireExact();
+        database.requireExactNames();
         prepare(database);
         Dialect dialect = database.dialect();
         database.write(jdbc -> {
             dialect.lockSchema(jdbc);
-            Optional<String> timestamp = dialect.historyTimestamp();
+            Optional<String> timestamp = dialect.historyTimestampType();
             timestamp.ifPresent(type -> jdbc.execute(CREATE_HISTORY.formatted(history, type)));
             int recorded = timestamp.isPresent() ? version(database, jdbc) : latest();
             int version = present.applyAsInt(jdbc);
             for (String path : after(version, dialect)) {
-                ClassPathResource file = new ClassPathResource(path, Schema.class.getClassLoader());
-                EncodedResource script = new EncodedResource(file, StandardCharsets.UTF_8);
-                jdbc.execute((ConnectionCallback<Connection>) connection -> {
-                    ScriptUtils.executeSqlScript(connection, script);
-                    return connection;
-                });
+                SqlScript script = SqlScript.read(path);
+                script.run(dialect, jdbc);
                 String description = scripts.get(version++).replace('_', ' ');
                 if (isRecorded && version > recorded) {
                     jdbc.update(
                             RECORD.formatted(history),
                             String.valueOf(version),
                             description,
-                            file.getFilename(),
-                            checksum(script));
+                            script.fileName(),
+                            script.checksum());
                 }
             }
             return recorded;
@@ -108,15 +98,5 @@ public record Schema(String folder, String history, List<String> scripts) {
             database.dialect().prepare(jdbc);
             return jdbc;
         });
-    }
-
-    private static int checksum(EncodedResource script) {
-        try {
-            CRC32 sum = new CRC32();
-            script.getContentAsString().lines().forEach(line -> sum.update(line.getBytes(StandardCharsets.UTF_8)));
-            return (int) sum.getValue();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -20,7 +20,7 @@ final class SqliteDialect extends Dialect {
 
     /** Locks the file at once, so that a transaction never fails halfway because another instance writes. */
     @Override
-    void beginWrite(JdbcTemplate jdbc, Duration silence) {
+    void beginWrite(JdbcTemplate jdbc, Duration idleTimeout) {
         jdbc.execute("BEGIN IMMEDIATE");
     }
 
@@ -31,8 +31,8 @@ final class SqliteDialect extends Dialect {
 
     /** A transaction that writes has locked the whole file. */
     @Override
-    public void lockEpoch(Pipeline pipeline, String cluster, LongConsumer epoch) {
-        pipeline.add(SELECT_EPOCH, List.of(cluster), epoch);
+    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+        pipeline.add(select, List.of(key), result);
     }
 
     /** SQLite defers only foreign keys. Their check reads all tables, and may find older violations. */
@@ -82,7 +82,7 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    public void save(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         batch(
                 pipeline.jdbc(),
                 table.cached(this, List.of(), () -> table.onConflict("VALUES", table.parameters())),
@@ -90,7 +90,7 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    Optional<String> historyTimestamp() {
+    Optional<String> historyTimestampType() {
         return Optional.of("TEXT DEFAULT (strftime('%Y-%m-%d %H:%M:%f', 'now'))");
     }
 
@@ -108,11 +108,16 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    Optional<String> defect(JdbcTemplate jdbc, @Nullable String table) {
+    Optional<String> findDamage(JdbcTemplate jdbc, @Nullable String table) {
         return jdbc.queryForList("PRAGMA quick_check(%s)".formatted(table == null ? "1" : table), String.class).stream()
                 .filter(result -> !result.equals("ok"))
                 .map(Dialect::line)
                 .findFirst();
+    }
+
+    @Override
+    boolean isDuplicateColumn(SQLException failure) {
+        return message(failure).contains("duplicate column name");
     }
 
     @Override

@@ -30,7 +30,7 @@ final class StatementTimeout {
 
     private static final AtomicBoolean IS_CHECK_PLANNED = new AtomicBoolean();
 
-    /** A statement is in time if its own thread removes it, and not the check. */
+    /** The statements that are running. A statement has timed out if the periodic check removes it before its own thread does. */
     private static final Map<StatementTimeout, Running> RUNNING = new ConcurrentHashMap<>();
 
     private record Running(Statement statement, long deadlineNanos) {}

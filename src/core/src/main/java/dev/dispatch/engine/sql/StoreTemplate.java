@@ -34,7 +34,7 @@ public final class StoreTemplate extends JdbcTemplate {
                 .toArray();
     }
 
-    /** Stands before a connection or one of its statements. */
+    /** The handler of a proxy for a connection, or for one of its statements. */
     private record Interceptor(
             Object target, UnaryOperator<String> rewrite, StatementTimeout timeout, boolean isPostgresql)
             implements InvocationHandler {

@@ -26,17 +26,14 @@ public final class Upsert {
      *
      * @param columns separated by a comma and a space
      * @param keys how many of the first columns are the primary key
-     * @param condition when a state replaces the row {@code old} of the same worker; a later worker of that name always does
+     * @param condition when the new row {@code excluded} replaces the stored row {@code old}
      */
     public Upsert(String table, String columns, int keys, @Nullable String condition) {
         this.table = table;
         this.columns = columns;
         this.names = List.of(columns.split(", "));
         this.keys = keys;
-        this.where = condition == null
-                ? ""
-                : " WHERE excluded.enlisted_at > old.enlisted_at OR excluded.enlisted_at = old.enlisted_at AND "
-                        + condition;
+        this.where = condition == null ? "" : " WHERE " + condition;
     }
 
     /** Begins a query for all columns. */
@@ -52,7 +49,7 @@ public final class Upsert {
         return columns;
     }
 
-    public List<String> names() {
+    List<String> names() {
         return names;
     }
 

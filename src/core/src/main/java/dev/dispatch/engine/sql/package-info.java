@@ -1,4 +1,7 @@
-/** Connections, statements and schema scripts, in the dialects of PostgreSQL, MySQL, MariaDB, SQLite and H2. */
+/**
+ * Access to PostgreSQL, MySQL, MariaDB, SQLite and H2: connections, timeouts, transactions, dialects and migration scripts.
+ * Begin with {@link Database}. This package knows no particular table, so both the workers and the heroes use it.
+ */
 @NullMarked
 package dev.dispatch.engine.sql;
 

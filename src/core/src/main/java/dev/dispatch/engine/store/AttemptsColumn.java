@@ -7,7 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The column {@code attempts} of a worker: a line for the manual runs of its present turn, if there are any, and then its history. */
+/**
+ * The text in the column {@code attempts}: one line for the manual runs of the present turn, if there are any, and then the
+ * history. The runs share this column so that an upgrade need not alter the table; see {@link WorkerColumn} on H2.
+ */
 record AttemptsColumn(ManualRuns runs, @Nullable History history) {
     private static final Pattern RUNS = Pattern.compile("RUN\t(true|false)\t(\\d{1,9})\n");
 

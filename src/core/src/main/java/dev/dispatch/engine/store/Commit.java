@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.WorkerRow.UPSERT;
+import static dev.dispatch.engine.store.WorkerColumn.UPSERT;
 
-import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.Rejection;
@@ -32,10 +32,11 @@ import org.jspecify.annotations.Nullable;
  * save does not delay a change of the member list.
  */
 final class Commit {
-    // The limits of a statement. The next one must be ready well within Dialect.SAVE_SILENCE
+    // The limits of a statement. The next one must be ready well within Dialect.SAVE_IDLE_TIMEOUT
     private static final int CHUNK_ROWS = 1_000;
     private static final int CHUNK_BYTES = 2 << 20;
 
+    static final String SELECT_EPOCH = "SELECT epoch FROM dispatch_cluster WHERE name = ?";
     private static final String LIVING = " WHERE kind = ? AND roster = ? AND ended_at IS NULL";
 
     /** A row to write. {@code worker} is null for a living row that a full checkpoint lacks. */
@@ -46,7 +47,7 @@ final class Commit {
         }
     }
 
-    private final Database store;
+    private final Database database;
     private final String cluster;
     private final long epoch;
     private final long now;
@@ -54,8 +55,8 @@ final class Commit {
     private final List<Change> changes = new ArrayList<>();
     private final List<Receipt> receipts = new ArrayList<>();
 
-    Commit(Database store, String cluster, long epoch, long now) {
-        this.store = store;
+    Commit(Database database, String cluster, long epoch, long now) {
+        this.database = database;
         this.cluster = cluster;
         this.epoch = epoch;
         this.now = now;
@@ -71,7 +72,7 @@ final class Commit {
         Map<String, Change> byName = new TreeMap<>();
         if (checkpoint.isFull()) {
             // This read needs no lock: if another save follows it, the mark is stale
-            store.query(jdbc -> jdbc.queryForList(
+            database.query(jdbc -> jdbc.queryForList(
                             "SELECT name FROM dispatch_workers" + LIVING, String.class, roster.kind(), roster.key()))
                     .forEach(name -> byName.put(name, new Change(roster, name, null)));
             checkpoint.skipped().forEach(byName::remove);
@@ -83,13 +84,13 @@ final class Commit {
 
     Outcome run() {
         try {
-            return store.attempt(pipeline -> save(pipeline, changes), Committed.class::isInstance);
+            return database.writeIf(pipeline -> save(pipeline, changes), Committed.class::isInstance);
         } catch (StoreException e) {
             if (e.getCause() instanceof SQLException cause) {
-                if (store.dialect().rejectsRow(cause)) {
+                if (database.dialect().rejectsRow(cause)) {
                     return findRejected(e, cause);
                 }
-                store.dialect().endStalledSaves(store, cause);
+                database.dialect().endStalledSaves(database, "dispatch_marks", cause);
             }
             throw e;
         }
@@ -97,16 +98,16 @@ final class Commit {
 
     private Outcome save(Pipeline pipeline, List<Change> rows) {
         AtomicLong moved = new AtomicLong();
-        MarkTable.move(store.dialect(), pipeline, moves, moved::addAndGet);
+        MarkTable.move(database.dialect(), pipeline, moves, moved::addAndGet);
         if (!rows.isEmpty()) {
             write(pipeline, rows);
         }
         if (!receipts.isEmpty()) {
-            Outbox.delete(pipeline.jdbc(), receipts.stream());
+            OutboxTable.delete(pipeline.jdbc(), receipts.stream());
         }
         AtomicLong storedEpoch = new AtomicLong();
         if (epoch != 0) {
-            store.dialect().lockEpoch(pipeline, cluster, storedEpoch::set);
+            database.dialect().selectForShare(pipeline, "dispatch_cluster", SELECT_EPOCH, cluster, storedEpoch::set);
         }
         pipeline.flush();
         if (storedEpoch.get() != epoch) {
@@ -138,24 +139,25 @@ final class Commit {
             if (row.worker() == null) {
                 ends.add(new Object[] {now, row.roster().kind(), row.roster().key(), row.name()});
             } else {
-                workers.add(WorkerRow.values(row.roster(), row.worker()));
+                workers.add(WorkerColumn.write(row.roster(), row.worker()));
             }
         }
         if (!ends.isEmpty()) {
             pipeline.jdbc().batchUpdate("UPDATE dispatch_workers SET ended_at = ?" + LIVING + " AND name = ?", ends);
         }
-        store.dialect().save(pipeline, UPSERT, workers);
+        database.dialect().upsert(pipeline, UPSERT, workers);
     }
 
     /** Commits nothing. Throws the failure again if it is not that of certain rows. */
     private Outcome findRejected(StoreException failure, SQLException cause) {
-        Outcome withoutRows = store.attempt(pipeline -> save(pipeline, List.of()), outcome -> false);
+        Outcome withoutRows = database.writeIf(pipeline -> save(pipeline, List.of()), outcome -> false);
         if (!(withoutRows instanceof Committed)) {
             return withoutRows;
         }
-        Map<Change, String> reasons = store.attempt(
-                pipeline -> new RejectionSearch<Change>(store.dialect(), pipeline, cause, rows -> write(pipeline, rows))
-                        .among(changes),
+        Map<Change, String> reasons = database.writeIf(
+                pipeline -> new RejectionSearch<Change>(
+                                database.dialect(), pipeline, cause, rows -> write(pipeline, rows))
+                        .findRejected(changes),
                 found -> false);
         if (reasons.isEmpty()) {
             throw failure;

@@ -11,23 +11,26 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Adds to each {@link Commit} what a server does by itself: fair locks for SQLite, and durability for H2. Not thread-safe. */
+/**
+ * Runs each {@link Commit}, and makes up for what embedded databases lack: fair locks in SQLite, and durable commits in H2. Not
+ * thread-safe.
+ */
 final class EmbeddedCommits {
     private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger(EmbeddedCommits.class);
 
-    private final Database store;
+    private final Database database;
     private long pausedUntil = System.nanoTime();
     private boolean maySync = true;
 
-    EmbeddedCommits(Database store) {
-        this.store = store;
+    EmbeddedCommits(Database database) {
+        this.database = database;
     }
 
     Outcome run(Commit commit) {
-        Outcome outcome = store.dialect() == Dialect.SQLITE ? runAfterPause(commit) : commit.run();
-        if (store.dialect() == Dialect.H2 && maySync && outcome instanceof Committed) {
+        Outcome outcome = database.dialect() == Dialect.SQLITE ? runAfterPause(commit) : commit.run();
+        if (database.dialect() == Dialect.H2 && maySync && outcome instanceof Committed) {
             sync();
         }
         return outcome;
@@ -48,7 +51,7 @@ final class EmbeddedCommits {
     /** H2 writes a commit only after its {@code WRITE_DELAY}. That setting belongs to the application. */
     private void sync() {
         try {
-            var unused = store.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
+            var unused = database.query(jdbc -> jdbc.update("CHECKPOINT SYNC"));
         } catch (StoreException e) {
             if (!(e.getCause() instanceof SQLException cause && Dialect.DENIED.equals(Dialect.H2.remedy(cause)))) {
                 throw e;
@@ -56,7 +59,7 @@ final class EmbeddedCommits {
             maySync = false;
             log.warn(
                     "{} is H2, and this user may not flush its file; a crash can lose acknowledged calls unless the user has admin rights",
-                    store.place);
+                    database.place);
         }
     }
 }

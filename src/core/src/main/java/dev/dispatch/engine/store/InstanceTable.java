@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.cluster.member.MemberAddresses;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -69,12 +69,13 @@ public class InstanceTable {
         }
     }
 
-    private final WorkerTable database;
+    private final WorkerSchema schema;
+    private final Database database;
     private boolean hasTables;
 
-    InstanceTable(WorkerTable database) {
-        this.database = database;
-        database.isImpatient = true;
+    InstanceTable(WorkerSchema schema) {
+        this.schema = schema;
+        this.database = schema.database();
     }
 
     /** The time of the database, as an expression. */
@@ -225,7 +226,7 @@ public class InstanceTable {
     private <T> T query(Function<JdbcTemplate, T> statements) {
         try {
             if (!hasTables) {
-                database.createMissing();
+                schema.migrate();
                 hasTables = true;
             }
             return database.query(statements);
@@ -257,8 +258,6 @@ public class InstanceTable {
     }
 
     public void close() {
-        if (database.dataSource instanceof Connections own) {
-            own.close();
-        }
+        database.disconnect();
     }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** The statements for {@code dispatch_marks}. */
+/** The statements for {@code dispatch_marks}, which has the {@link Mark} up to which each roster is saved. */
 final class MarkTable {
     private static final String COLUMNS = " dispatch_marks (kind, roster, changes, hash) ";
     private static final String HAS_MARK = " WHERE kind = ? AND roster = ? AND changes = ? AND hash = ?";
@@ -47,13 +47,13 @@ final class MarkTable {
     private MarkTable() {}
 
     /** The committed marks of all rosters of these kinds. */
-    static Map<RosterId, Mark> read(Database store, Set<String> kinds) {
+    static Map<RosterId, Mark> read(Database database, Set<String> kinds) {
         if (kinds.isEmpty()) {
             return Map.of();
         }
-        return store.query(jdbc -> {
+        return database.query(jdbc -> {
             Map<RosterId, Mark> marks = new HashMap<>();
-            JdbcClient.create(store.dialect().committedOnly(jdbc))
+            JdbcClient.create(database.dialect().committedOnly(jdbc))
                     .sql("SELECT kind, roster, changes, hash FROM dispatch_marks WHERE kind IN (:kinds)")
                     .param("kinds", kinds)
                     .query(row -> {
@@ -69,7 +69,7 @@ final class MarkTable {
      * Moves the marks that are as expected, and locks them until the transaction ends.
      *
      * @param moves in the order of the primary key, which keeps two instances from a deadlock
-     * @param moved gets numbers that add up to the number of these marks
+     * @param moved is told how many marks each statement has moved
      */
     static void move(Dialect dialect, Pipeline pipeline, List<Move> moves, LongConsumer moved) {
         if (dialect == Dialect.POSTGRESQL) {

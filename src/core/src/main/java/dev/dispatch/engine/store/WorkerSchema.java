@@ -1,14 +1,18 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.WorkerRow.TABLE;
+import static dev.dispatch.engine.store.WorkerColumn.TABLE;
 
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.Schema;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.TableNames;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -16,30 +20,52 @@ import org.springframework.jdbc.core.JdbcTemplate;
 final class WorkerSchema {
     private static final String HISTORY = "dispatch_history";
 
-    /** A script, and the tables that show that it has run. */
-    private record Script(String name, List<String> tables) {}
+    /**
+     * A script in {@code dispatch/db/workers/<database>}. It counts as applied if the database has all that it adds.
+     *
+     * @param name the part of the file name after the version
+     * @param tables the tables that it creates
+     * @param columns the columns that it adds to {@code dispatch_workers}
+     */
+    private record Script(String name, List<String> tables, List<WorkerColumn> columns) {}
 
     private static final List<String> FIRST_TABLES =
             List.of(TABLE, "dispatch_cluster", "dispatch_instances", "dispatch_outbox");
-    private static final Script FENCED_SAVES = new Script("fenced_saves", List.of("dispatch_marks", "dispatch_views"));
 
-    private static final List<Script> SCRIPTS = List.of(new Script("workers", FIRST_TABLES), FENCED_SAVES);
+    /** For MySQL, MariaDB and H2. */
+    private static final List<Script> ONE_FIRST_SCRIPT = List.of(new Script("workers", FIRST_TABLES, List.of()));
 
-    /** PostgreSQL and SQLite were supported one version earlier. */
-    private static final List<Script> OLDER_SCRIPTS = List.of(
-            new Script("workers", List.of(TABLE)),
-            new Script("schedules_and_exact_states", FIRST_TABLES),
-            FENCED_SAVES);
+    /** PostgreSQL and SQLite were supported one release earlier. So the versions of their later scripts are higher by one. */
+    private static final List<Script> TWO_FIRST_SCRIPTS = List.of(
+            new Script("workers", List.of(TABLE), List.of()),
+            new Script(
+                    "schedules_and_exact_states",
+                    FIRST_TABLES,
+                    List.of(
+                            WorkerColumn.SCHEDULE,
+                            WorkerColumn.PLANNED_AT,
+                            WorkerColumn.EDIT,
+                            WorkerColumn.EXACT_STATE,
+                            WorkerColumn.FINISHED,
+                            WorkerColumn.CAUSE,
+                            WorkerColumn.ATTEMPTS)));
+
+    /** The scripts that follow in all databases. Add a new script at the end. */
+    private static final List<Script> LATER_SCRIPTS =
+            List.of(new Script("fenced_saves", List.of("dispatch_marks", "dispatch_views"), List.of()));
 
     /** All tables but the history. */
-    static final List<String> TABLES =
-            SCRIPTS.stream().flatMap(script -> script.tables().stream()).toList();
+    static final List<String> TABLES = Stream.concat(
+                    FIRST_TABLES.stream(), LATER_SCRIPTS.stream().flatMap(script -> script.tables().stream()))
+            .toList();
 
     private final Database database;
-    private boolean runsScripts = true;
+    private final boolean runsScripts;
 
-    WorkerSchema(Database database) {
+    /** If {@code runsScripts} is false, missing or outdated tables are refused. */
+    WorkerSchema(Database database, boolean runsScripts) {
         this.database = database;
+        this.runsScripts = runsScripts;
     }
 
     static TableNames names(String cluster) {
@@ -47,9 +73,18 @@ final class WorkerSchema {
         return new TableNames(all, List.of(TABLE), "dispatch_cluster", cluster);
     }
 
-    /** Has {@link #upgradeFrom} refuse missing or outdated tables, instead of running scripts. */
-    void leaveAlone() {
-        runsScripts = false;
+    Database database() {
+        return database;
+    }
+
+    /** Creates or upgrades the tables, unless they are up to date. */
+    void migrate() {
+        upgradeFrom(version());
+    }
+
+    /** Whether the first release, which supported only two databases, may have written this store. */
+    boolean mayBeOfFirstRelease() {
+        return database.dialect() == Dialect.POSTGRESQL || database.dialect() == Dialect.SQLITE;
     }
 
     /** How many scripts have run. */
@@ -57,15 +92,29 @@ final class WorkerSchema {
         return database.query(this::version);
     }
 
-    /** By the tables: a team that runs the scripts writes no history, and somebody may have dropped a table and left its history. */
+    /**
+     * Judges by the tables and columns, and not by the history. A team that runs the scripts itself writes no history, and somebody
+     * may have dropped a table that the history still lists.
+     */
     private int version(JdbcTemplate jdbc) {
         List<String> tables = database.tables(jdbc);
         if (tables.contains(HISTORY)) {
             schema().version(database, jdbc); // refuses a newer one
         }
         return (int) scripts().stream()
-                .takeWhile(script -> tables.containsAll(script.tables()))
+                .takeWhile(script -> tables.containsAll(script.tables()) && hasColumns(jdbc, script.columns()))
                 .count();
+    }
+
+    private static boolean hasColumns(JdbcTemplate jdbc, List<WorkerColumn> columns) {
+        return columns.isEmpty()
+                || Boolean.TRUE.equals(jdbc.query("SELECT * FROM dispatch_workers WHERE 1 = 0", (ResultSet empty) -> {
+                    Set<String> present = new HashSet<>();
+                    for (int index = 1; index <= empty.getMetaData().getColumnCount(); index++) {
+                        present.add(empty.getMetaData().getColumnName(index).toLowerCase(Locale.ROOT));
+                    }
+                    return columns.stream().map(WorkerColumn::sqlName).allMatch(present::contains);
+                }));
     }
 
     /** Refuses tables that this user may not read. A team that runs a script can forget the rights to its new tables. */
@@ -110,8 +159,9 @@ final class WorkerSchema {
     }
 
     private List<Script> scripts() {
-        Dialect dialect = database.dialect();
-        return dialect == Dialect.POSTGRESQL || dialect == Dialect.SQLITE ? OLDER_SCRIPTS : SCRIPTS;
+        return Stream.concat(
+                        (mayBeOfFirstRelease() ? TWO_FIRST_SCRIPTS : ONE_FIRST_SCRIPT).stream(), LATER_SCRIPTS.stream())
+                .toList();
     }
 
     private Schema schema() {

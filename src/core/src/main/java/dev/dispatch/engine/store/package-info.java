@@ -1,4 +1,7 @@
-/** Keeps workers in SQLite or PostgreSQL, so that they outlive the last instance. {@link dev.dispatch.engine.save.StoreLoop} loads and saves them. */
+/**
+ * The tables of an application: its workers, the marks of their rosters, and its instances. {@link WorkerStore} opens them, and
+ * connects them to the save loop. {@link WorkerColumn} maps a worker to its row, and says how to add a column.
+ */
 @NullMarked
 package dev.dispatch.engine.store;
 

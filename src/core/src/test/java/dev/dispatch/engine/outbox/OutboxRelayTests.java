@@ -5,10 +5,9 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.registry.protocol.ApplyOutbox;
 import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.Receipt;
-import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -46,9 +45,9 @@ class OutboxRelayTests {
         });
         OutboxRelay.Kind kind = mock();
         when(kind.isWritable()).then(call -> isWritable);
-        Result worker = Result.ofNew("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
-        List<Outbox.Committed> page = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> new Outbox.Committed(ROSTER, new Receipt("Ada", id, 0), "ENLIST", worker, 1, id < 3))
+        NewWorker worker = new NewWorker("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
+        List<PendingRow> page = IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> new PendingRow(ROSTER, new Receipt("Ada", id, 0), "ENLIST", worker, 1, id < 3))
                 .toList();
 
         new OutboxRelay((rosters, after, ofMany) -> page, Map.of(ROSTER.kind(), kind), InstantSource.system())

@@ -11,7 +11,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxRow;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.outbox.OutboxTable;
+import dev.dispatch.engine.outbox.PendingRow;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.sql.ApplicationDatabase;
@@ -73,13 +75,17 @@ class ApplicationDatabaseTests {
     }
 
     private WorkerTable table(ApplicationDatabase database) {
-        WorkerTable table = new WorkerTable(database, "shop");
-        cleanUps.push(() -> TestDatabase.close(table));
+        WorkerTable table = TestDatabase.table(database);
+        cleanUps.push(() -> table.database().disconnect());
         return table;
     }
 
     private WorkerTable table(DataSource pool) {
         return table(new ApplicationDatabase(pool));
+    }
+
+    private WorkerTable tableThatRunsNoScripts(DataSource pool) {
+        return new WorkerTable(new WorkerSchema(table(pool).database(), false), "shop");
     }
 
     private WorkerTable opened(DataSource pool) {
@@ -142,8 +148,7 @@ class ApplicationDatabaseTests {
         runScripts(database, url, "*.sql");
         HikariDataSource pool =
                 limited(database, url, "SELECT, INSERT, UPDATE, DELETE", WorkerSchema.TABLES.toArray(String[]::new));
-        WorkerTable careful = table(pool);
-        careful.leaveSchemaAlone();
+        WorkerTable careful = tableThatRunsNoScripts(pool);
         careful.open();
         save(careful, "Ada");
         careful.maintain(Set.of(SITES), 0);
@@ -178,24 +183,26 @@ class ApplicationDatabaseTests {
         HikariDataSource pool = pool(database.create(folder));
         pool.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED");
         WorkerTable table = opened(pool);
-        Outbox outbox = new Outbox(table, pool);
+        Outbox outbox = new Outbox(table.database(), pool);
         Function<String, OutboxRow> row = name -> new OutboxRow(
                 0,
                 SITES,
                 OutboxRow.Operation.PUT,
                 1,
-                Result.ofNew(
+                name,
+                new NewWorker(
                         name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"));
-        Function<Long, List<Outbox.Committed>> rows = after -> Outbox.first(table, Set.of(SITES), after, 9);
+        Function<Long, List<PendingRow>> rows =
+                after -> new OutboxTable(table.database()).readPage(Set.of(SITES), after, 9, false);
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
         transaction.executeWithoutResult(
                 status -> Stream.of("ada", "Ada", "Adá").map(row).forEach(outbox::add));
 
         assertThat(outbox.addBehindOthers(row.apply("ADA"))).isFalse();
         assertThat(outbox.addBehindOthers(row.apply("Ada"))).isTrue();
-        List<Outbox.Committed> committed =
+        List<PendingRow> committed =
                 rows.apply(rows.apply(OutboxCursor.START).get(0).receipt().id());
-        assertThat(committed).map(Outbox.Committed::isFollowed).containsExactly(true, false, false);
+        assertThat(committed).map(PendingRow::isFollowed).containsExactly(true, false, false);
         assertThat(committed).map(each -> each.worker().name()).containsExactly("Ada", "Adá", "Ada");
         assertThat(committed.get(0).worker().state())
                 .asString(StandardCharsets.UTF_8)
@@ -204,7 +211,7 @@ class ApplicationDatabaseTests {
         Runnable save = () -> Checkpoints.save(
                 table,
                 Map.of(SITES, List.of(WorkerTableTests.worker("Ada", 1, "{}", null, 0))),
-                Map.of(SITES, committed.stream().map(Outbox.Committed::receipt).toList()));
+                Map.of(SITES, committed.stream().map(PendingRow::receipt).toList()));
         if (database == TestDatabase.SQLITE) { // has one writer at a time
             save.run();
         }
@@ -223,18 +230,17 @@ class ApplicationDatabaseTests {
     @EnumSource
     void missingTablesAreRefusedIfTheTeamRunsTheScripts(TestDatabase database) throws IOException {
         String url = database.create(folder);
-        WorkerTable table = table(pool(url));
-        table.leaveSchemaAlone();
+        WorkerTable table = tableThatRunsNoScripts(pool(url));
 
         assertThat(failure(true, table::open))
                 .startsWith(
                         "The database of the application has missing tables of Dispatch, and dispatch.store.initialize-schema is false; run "
                                 + database.scripts + "/V1__workers.sql");
-        assertThat(table.query(table::tables)).isEmpty();
+        assertThat(table.database().query(table.database()::tables)).isEmpty();
 
         runScripts(database, url, "*.sql");
         table.open();
-        assertThat(table.query(table::tables)).doesNotContain("dispatch_history");
+        assertThat(table.database().query(table.database()::tables)).doesNotContain("dispatch_history");
     }
 
     @ParameterizedTest
@@ -253,8 +259,7 @@ class ApplicationDatabaseTests {
         for (int script = 1; script <= version; script++) {
             runScripts(database, url, "V" + script + "__*.sql");
         }
-        WorkerTable table = table(pool(url));
-        table.leaveSchemaAlone();
+        WorkerTable table = tableThatRunsNoScripts(pool(url));
 
         assertThat(failure(true, table::open))
                 .contains("outdated", "; run " + missing.formatted(database.scripts) + ", which");
@@ -263,9 +268,45 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(
-            names = "SQLITE",
-            mode = Mode.EXCLUDE) // runs its scripts in a transaction, and cannot add a column twice
+    @EnumSource(names = {"POSTGRESQL", "SQLITE"}) // only these have a script that adds columns
+    void scriptCountsAsMissingUntilItsColumnsExist(TestDatabase database) throws IOException {
+        String url = database.create(folder);
+        runScripts(database, url, "*.sql");
+        sql(url).execute("ALTER TABLE dispatch_workers DROP COLUMN attempts");
+
+        assertThat(failure(true, tableThatRunsNoScripts(pool(url))::open)).contains("outdated", "V2__");
+
+        save(opened(pool(url)), "Ada");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "SQLITE, true", "SQLITE, false"})
+    void upgradeMakesStatesOfTheFirstReleaseQueryable(TestDatabase database, boolean teamRunsScripts)
+            throws IOException {
+        String url = database.create(folder);
+        String state = "\"\\u0000\"";
+        runScripts(database, url, "V1__*.sql");
+        sql(url).update("""
+                WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 501) \
+                INSERT INTO dispatch_workers (kind, roster, name, state, enlisted_at, turn, took_millis, version, paused, failures) \
+                SELECT 'sites', 5, 'w' || n, ?, 1, 0, 0, 1, 0, 0 FROM numbers""", state);
+        if (teamRunsScripts) {
+            runScripts(database, url, "V2__*.sql");
+            runScripts(database, url, "V3__*.sql");
+        }
+        WorkerTable table = teamRunsScripts ? tableThatRunsNoScripts(pool(url)) : table(pool(url));
+
+        table.open();
+
+        assertThat(sql(url).queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
+                .containsExactly("\"\uFFFD\"");
+        assertThat(WorkerEntry.of(table.find(SITES, "w1").orElseThrow()).state())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo(state);
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void startThatWasKilledHalfwayIsCompleted(TestDatabase database) {
         String url = database.create(folder);
         save(opened(pool(url)), "Ada");
@@ -381,7 +422,7 @@ class ApplicationDatabaseTests {
 
         failure(
                 false,
-                () -> silent.write(jdbc -> {
+                () -> silent.database().write(jdbc -> {
                     jdbc.update("UPDATE dispatch_workers SET took_millis = 1");
                     assertThatCode(() -> save(other, "Ada")).doesNotThrowAnyException();
                     return jdbc;
@@ -407,7 +448,7 @@ class ApplicationDatabaseTests {
         String readOnly = database == TestDatabase.POSTGRESQL
                 ? "SET default_transaction_read_only = on"
                 : "SET SESSION TRANSACTION READ ONLY";
-        new JdbcTemplate(table.dataSource).execute(readOnly);
+        var unused = table.database().query(jdbc -> jdbc.update(readOnly));
 
         assertThat(failure(false, () -> save(table, "Bob"))).containsPattern("(?i)read.only");
         assertThat(table.find(SITES, "Ada"))

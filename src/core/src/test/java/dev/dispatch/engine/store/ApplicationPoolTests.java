@@ -12,11 +12,9 @@ import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxRow;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.outbox.OutboxTable;
+import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.save.StoreStatus;
-import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.LoggedWarnings;
@@ -72,11 +70,11 @@ class ApplicationPoolTests {
     }
 
     private static void openAndSave(DataSource source) {
-        WorkerTable table = new WorkerTable(new ApplicationDatabase(source), "shop");
+        WorkerTable table = TestDatabase.table(new ApplicationDatabase(source));
         table.open();
         save(table);
-        assertThat(table.kinds()).containsExactly("sites");
-        TestDatabase.close(table);
+        assertThat(new WorkerQueries(table.database()).kinds()).containsExactly("sites");
+        table.database().disconnect();
     }
 
     private static List<String> names(String url, String table) {
@@ -153,12 +151,11 @@ class ApplicationPoolTests {
             pool.setUsername("rotating");
             pool.setPassword("first");
             pool.setConnectionInitSql("SET search_path = shop");
-            WorkerTable table =
-                    new WorkerTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(pool)), "shop");
+            WorkerTable table = TestDatabase.table(new ApplicationDatabase(new TransactionAwareDataSourceProxy(pool)));
             table.open();
 
             PostgresqlServer.execute(url, "ALTER USER rotating PASSWORD 'second'");
-            TestDatabase.close(table);
+            table.database().disconnect();
             assertThatThrownBy(() -> save(table))
                     .hasMessageContaining("password authentication failed")
                     .hasMessageNotContaining("dispatch.store");
@@ -196,7 +193,8 @@ class ApplicationPoolTests {
                     .orElseThrow();
             List<Map<String, Object>> before = sql.queryForList(sessions);
 
-            assertThat(store.listEnded("sites", "", 0, 0, 10).matching()).isZero();
+            assertThat(store.reader().listEnded("sites", "", 0, 0, 10).matching())
+                    .isZero();
 
             await().untilAsserted(() ->
                     assertThat(sql.queryForList(sessions)).hasSize(1).isSubsetOf(before));
@@ -208,17 +206,17 @@ class ApplicationPoolTests {
     void lookupOfEndsDoesNotJoinTheTransactionOfItsCaller() {
         DataSource database = connect(TestDatabase.H2.create(folder));
         WorkerTable table =
-                new WorkerTable(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}), "shop");
-        WorkerStore store =
-                new WorkerStore(table, Acknowledge.PREFER_STORED, new StoreStatus(Meters.NONE), failure -> {}).opened();
+                TestDatabase.table(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}));
+        table.open();
+        StoreReader reader = new StoreReader(table.database(), false);
         save(table);
 
         new TransactionTemplate(new DataSourceTransactionManager(database)).executeWithoutResult(transaction -> {
             new JdbcTemplate(database).update("UPDATE dispatch_workers SET ended_at = 1");
 
-            assertThat(store.findEnded("sites", 5, "Ada", 0)).isEmpty();
+            assertThat(reader.findEnded("sites", 5, "Ada", 0)).isEmpty();
         });
-        assertThat(store.findEnded("sites", 5, "Ada", 0)).isPresent();
+        assertThat(reader.findEnded("sites", 5, "Ada", 0)).isPresent();
     }
 
     @Test
@@ -258,16 +256,11 @@ class ApplicationPoolTests {
         try (HikariDataSource pool = ItemApplication.pool(TestDatabase.SQLITE.create(folder))) {
             pool.setMaximumPoolSize(1);
             pool.setAutoCommit(false);
-            WorkerTable table = new WorkerTable(new ApplicationDatabase(pool), "shop");
+            WorkerTable table = TestDatabase.table(new ApplicationDatabase(pool));
             table.open();
-            Outbox outbox = new Outbox(table, pool);
+            Outbox outbox = new Outbox(table.database(), pool);
             RosterId sites = new RosterId("sites", 5);
-            OutboxRow row = new OutboxRow(
-                    0,
-                    sites,
-                    OutboxRow.Operation.RUN,
-                    1,
-                    Result.ofNew("Ada", new byte[0], WorkerEntry.Deadline.planned(0, 0)));
+            OutboxRow row = new OutboxRow(0, sites, OutboxRow.Operation.RUN, 1, "Ada", null);
 
             new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
                 outbox.add(row);
@@ -279,9 +272,9 @@ class ApplicationPoolTests {
                 });
             });
 
-            assertThat(Outbox.first(table, Set.of(sites), OutboxCursor.START, 1))
+            assertThat(new OutboxTable(table.database()).readPage(Set.of(sites), OutboxCursor.START, 1, false))
                     .singleElement()
-                    .matches(Outbox.Committed::isFollowed);
+                    .matches(PendingRow::isFollowed);
         }
     }
 
@@ -304,7 +297,7 @@ class ApplicationPoolTests {
             pool.setPoolName("orders");
             pool.setMaximumPoolSize(1);
             pool.setConnectionTimeout(1_100);
-            WorkerTable table = new WorkerTable(new ApplicationDatabase(pool), "shop");
+            WorkerTable table = TestDatabase.table(new ApplicationDatabase(pool));
             table.open();
             try (Connection taken = pool.getConnection()) {
                 assertThatThrownBy(() -> save(table))
@@ -326,9 +319,8 @@ class ApplicationPoolTests {
         String url = database.create(folder);
         openAndSave(connect(url));
         try (Connection connection = connect(url).getConnection()) {
-            WorkerTable table = new WorkerTable(
-                    new ApplicationDatabase(new SingleConnectionDataSource(connection, true), Duration.ofSeconds(1)),
-                    "shop");
+            WorkerTable table = TestDatabase.table(
+                    new ApplicationDatabase(new SingleConnectionDataSource(connection, true), Duration.ofSeconds(1)));
             database.freeze();
             try {
                 assertThatThrownBy(() -> save(table)).isInstanceOf(StoreException.class);
@@ -365,7 +357,8 @@ class ApplicationPoolTests {
     @EnumSource
     void instancesCreateTheTablesAtTheSameTime(TestDatabase database) {
         String url = database.create(folder);
-        Runnable start = () -> new WorkerTable(new ApplicationDatabase(connect(url)), "shop").open();
+        Runnable start =
+                () -> TestDatabase.table(new ApplicationDatabase(connect(url))).open();
 
         Stream.generate(() -> CompletableFuture.runAsync(start, new SimpleAsyncTaskExecutor()))
                 .limit(3)

@@ -39,6 +39,10 @@ class BlockedStatementTests {
     @TempDir
     Path folder = Path.of("");
 
+    private InstanceTable instances(String url) {
+        return new InstanceTable(new WorkerSchema(impatient(url).database().withStrictTimeout(SHORT), true));
+    }
+
     private WorkerTable impatient(String url) {
         return stores.table(new ApplicationDatabase(stores.pool(url), SHORT));
     }
@@ -59,8 +63,8 @@ class BlockedStatementTests {
     void heartbeatThatWaitsForALockLeavesNoSession(TestDatabase database, boolean hasPooler) throws Exception {
         String url = database.create(folder);
         stores.opened(connect(url));
-        InstanceTable instances = new InstanceTable(
-                impatient(hasPooler ? PostgresqlServer.shared().pool(url) + "?prepareThreshold=0" : url));
+        InstanceTable instances =
+                instances(hasPooler ? PostgresqlServer.shared().pool(url) + "?prepareThreshold=0" : url);
         String blocked = database == TestDatabase.POSTGRESQL
                 ? BLOCKED
                 : "SELECT id FROM information_schema.processlist WHERE db = database() AND info LIKE 'UPDATE%'";
@@ -88,7 +92,7 @@ class BlockedStatementTests {
             stores.opened(connect(url));
             sql(url).execute("ALTER SYSTEM SET synchronous_standby_names = 'gone'");
             sql(url).execute("SELECT pg_reload_conf()");
-            InstanceTable instances = new InstanceTable(impatient(url));
+            InstanceTable instances = instances(url);
 
             await().untilAsserted(() -> timesOut(() -> instances.beat(SELF, null)));
             timesOut(() -> save(impatient(url), "Ada"));

@@ -13,7 +13,7 @@ public final class ClockedInstanceTable extends InstanceTable {
     private final LongSupplier millis;
 
     public ClockedInstanceTable(DataSource database, LongSupplier millis) {
-        super(new WorkerTable(new ApplicationDatabase(database), "shop"));
+        super(new WorkerSchema(new ApplicationDatabase(database).withTables(WorkerSchema.names("shop")), true));
         this.millis = millis;
     }
 

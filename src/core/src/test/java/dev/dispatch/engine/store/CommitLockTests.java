@@ -98,9 +98,11 @@ class CommitLockTests {
         IntConsumer awaitWaiting = count -> await().pollInterval(Duration.ofMillis(150))
                 .until(() -> observer.queryForList(waiting).size() == count);
 
-        CompletableFuture<Outcome> second = table.write(jdbc -> {
-            Pipeline first = new Pipeline(table.dialect(), jdbc);
-            table.dialect().lockEpoch(first, "shop", epoch -> {});
+        CompletableFuture<Outcome> second = table.database().write(jdbc -> {
+            Pipeline first = new Pipeline(table.database().dialect(), jdbc);
+            table.database()
+                    .dialect()
+                    .selectForShare(first, "dispatch_cluster", Commit.SELECT_EPOCH, "shop", epoch -> {});
             first.flush();
             var unused = inBackground(() -> sql(url).update(TAKEOVER));
             awaitWaiting.accept(1);

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
@@ -86,7 +86,8 @@ class CommitTests {
     private List<Receipt> addToOutbox() {
         sql.update(
                 "INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, next_turn_at, schedule) VALUES ('sites', 5, 'Bob', 'RUN', 1, 0, 0)");
-        return Objects.requireNonNull(Outbox.pending(sql).get(SITES));
+        return Objects.requireNonNull(
+                new OutboxTable(table.database()).receipts().get(SITES));
     }
 
     private List<?> content() {
@@ -110,7 +111,7 @@ class CommitTests {
         assertThat(open().marks(Set.of(SITES, OTHER_SITES, MAILS)))
                 .isEqualTo(Map.of(SITES, mark(2), OTHER_SITES, mark(3), MAILS, mark(1)));
         assertThat(living()).containsExactly("Ada", "Bob", "Eve");
-        assertThat(Outbox.pending(sql)).isEmpty();
+        assertThat(new OutboxTable(table.database()).receipts()).isEmpty();
     }
 
     @Test

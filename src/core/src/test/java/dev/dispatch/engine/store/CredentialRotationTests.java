@@ -33,7 +33,8 @@ class CredentialRotationTests {
     }
 
     private static String select(WorkerTable table, String expression) {
-        return table.query(jdbc -> String.valueOf(jdbc.queryForObject("SELECT " + expression, String.class)));
+        return table.database()
+                .query(jdbc -> String.valueOf(jdbc.queryForObject("SELECT " + expression, String.class)));
     }
 
     @Test
@@ -97,6 +98,6 @@ class CredentialRotationTests {
         pool.setMaxLifetime(1);
 
         await().until(() -> !select(table, "SESSION_ID()").equals(first));
-        assertThat(table.kinds()).containsExactly("sites");
+        assertThat(new WorkerQueries(table.database()).kinds()).containsExactly("sites");
     }
 }

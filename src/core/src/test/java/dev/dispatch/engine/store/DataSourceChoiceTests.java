@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.Workers;
@@ -41,7 +40,7 @@ class DataSourceChoiceTests {
     }
 
     private DataSource choose(String name) {
-        return ApplicationDatabase.dataSource(
+        return DataSourceBeans.choose(
                 beans, TestSettings.of("dispatch.store.data-source=" + name).store());
     }
 

@@ -84,7 +84,7 @@ class EmbeddedDatabaseTests {
             }
         });
         save(table, "Ada");
-        TestDatabase.close(table);
+        table.database().disconnect();
 
         assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
     }

@@ -40,8 +40,8 @@ final class OpenStores implements AfterEachCallback {
     }
 
     WorkerTable table(ApplicationDatabase database) {
-        WorkerTable table = new WorkerTable(database, "shop");
-        cleanUps.push(() -> TestDatabase.close(table));
+        WorkerTable table = TestDatabase.table(database);
+        cleanUps.push(() -> table.database().disconnect());
         return table;
     }
 

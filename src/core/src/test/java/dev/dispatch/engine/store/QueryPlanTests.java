@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxRow;
+import dev.dispatch.engine.outbox.OutboxTable;
+import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.Receipt;
-import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
@@ -37,7 +37,7 @@ class QueryPlanTests {
     private final SingleConnectionDataSource session = new SingleConnectionDataSource(
             PostgresqlServer.shared().createDatabase(), PostgresqlServer.USER, PostgresqlServer.PASSWORD, true);
     private final JdbcTemplate sql = new JdbcTemplate(session);
-    private final WorkerTable table = new WorkerTable(new ApplicationDatabase(session), "shop");
+    private final WorkerTable table = TestDatabase.table(new ApplicationDatabase(session));
 
     @BeforeEach
     void open() {
@@ -78,11 +78,10 @@ class QueryPlanTests {
 
     @Test
     void lookupsByNameReadNoOtherRows() {
-        Outbox outbox = new Outbox(table, session);
-        Result absent = Result.ofNew("Absent", new byte[0], WorkerEntry.Deadline.planned(0, 0));
+        Outbox outbox = new Outbox(table.database(), session);
         Runnable lookUp = () -> {
-            assertThat(table.find(MAILS, absent.name())).isEmpty();
-            assertThat(outbox.addBehindOthers(new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, absent)))
+            assertThat(table.find(MAILS, "Absent")).isEmpty();
+            assertThat(outbox.addBehindOthers(new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, "Absent", null)))
                     .isFalse();
         };
         sql.execute("VACUUM ANALYZE dispatch_outbox, dispatch_workers");
@@ -107,14 +106,15 @@ class QueryPlanTests {
 
     /** Empties the outbox with the statements of the relay and the saves. */
     private void relay() {
-        List<Outbox.Committed> rows = Outbox.first(table, Set.of(MAILS), OutboxCursor.START, PAGE);
+        List<PendingRow> rows =
+                new OutboxTable(table.database()).readPage(Set.of(MAILS), OutboxCursor.START, PAGE, false);
         while (!rows.isEmpty()) {
-            List<Receipt> page = rows.stream().map(Outbox.Committed::receipt).toList();
+            List<Receipt> page = rows.stream().map(PendingRow::receipt).toList();
             Checkpoints.save(
                     table,
                     Map.of(MAILS, page.stream().map(row -> ended(row.name())).toList()),
                     Map.of(MAILS, page));
-            rows = Outbox.firstOfMany(table, Set.of(MAILS), OutboxCursor.START, PAGE);
+            rows = new OutboxTable(table.database()).readPage(Set.of(MAILS), OutboxCursor.START, PAGE, true);
         }
     }
 

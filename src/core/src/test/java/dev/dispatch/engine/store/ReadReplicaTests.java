@@ -7,9 +7,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxRow;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.Pgpool;
@@ -69,10 +68,10 @@ class ReadReplicaTests {
     void relayDoesNotReadARowThatOnlyTheReplicaStillHas() {
         DataSource source = TestDatabase.connect(createDatabase("relay"));
         WorkerTable direct =
-                new WorkerTable(new ApplicationDatabase(TestDatabase.connect(proxy.primary.url("relay"))), "shop");
+                TestDatabase.table(new ApplicationDatabase(TestDatabase.connect(proxy.primary.url("relay"))));
         direct.open();
-        WorkerTable table = new WorkerTable(new ApplicationDatabase(source), "shop");
-        Outbox outbox = new Outbox(table, source);
+        WorkerTable table = TestDatabase.table(new ApplicationDatabase(source));
+        Outbox outbox = new Outbox(table.database(), source);
         outbox.add(run("Applied"));
         replicateAndPause();
         JdbcTemplate sql = new JdbcTemplate(source);
@@ -82,22 +81,17 @@ class ReadReplicaTests {
         assertThat(sql.queryForList("SELECT name FROM dispatch_outbox", String.class))
                 .as("an ordinary read")
                 .containsExactly("Applied");
-        assertThat(Outbox.first(table, Set.of(ITEMS), OutboxCursor.START, 9))
+        assertThat(new OutboxTable(table.database()).readPage(Set.of(ITEMS), OutboxCursor.START, 9, false))
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
-        assertThat(Outbox.firstOfMany(table, Set.of(ITEMS), OutboxCursor.START, 9))
+        assertThat(new OutboxTable(table.database()).readPage(Set.of(ITEMS), OutboxCursor.START, 9, true))
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
         assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();
     }
 
     private static OutboxRow run(String name) {
-        return new OutboxRow(
-                0,
-                ITEMS,
-                OutboxRow.Operation.RUN,
-                1,
-                Result.ofNew(name, new byte[0], WorkerEntry.Deadline.planned(0, 0)));
+        return new OutboxRow(0, ITEMS, OutboxRow.Operation.RUN, 1, name, null);
     }
 
     /** The replica lacks the tables, so each read that reaches it fails. */

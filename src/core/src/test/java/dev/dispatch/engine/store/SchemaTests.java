@@ -2,6 +2,7 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
@@ -24,12 +25,11 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class SchemaTests {
     static final List<Dialect> RELEASED = List.of(Dialect.SQLITE, Dialect.POSTGRESQL);
 
-    private final Dialect dialect;
     private final DataSource source;
     private final String scripts;
 
     SchemaTests(Dialect dialect) {
-        this.dialect = dialect;
+
         this.scripts = "dispatch/db/workers/" + dialect.name;
         this.source = new DriverManagerDataSource(
                 dialect == Dialect.SQLITE
@@ -64,7 +64,7 @@ class SchemaTests {
     }
 
     private void open() {
-        new WorkerTable(source, dialect, "the store", "shop").open();
+        TestDatabase.table(new ApplicationDatabase(source)).open();
     }
 
     @Test

@@ -9,8 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxRow;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.sql.TableNames;
 import dev.dispatch.testing.LoggedWarnings;
@@ -93,7 +91,7 @@ class SearchPathTests {
     @Test
     void hiddenTablesOfAnotherClusterAreIgnored() {
         String url = databaseWithAda();
-        new InstanceTable(stores.opened(connect(url))).register("billing", "00");
+        new InstanceTable(new WorkerSchema(stores.opened(connect(url)).database(), true)).register("billing", "00");
         createSecondTables(url);
 
         save(stores.opened(connect(url)), "Bob");
@@ -118,7 +116,7 @@ class SearchPathTests {
         createSecondTables(url);
         store.instances().register("shop", "00");
 
-        assertThat(store.findEnded("sites", 5, "Ada", 0)).isPresent();
+        assertThat(store.reader().findEnded("sites", 5, "Ada", 0)).isPresent();
         assertThat(names(url, "public.dispatch_cluster")).containsExactly("shop");
     }
 
@@ -130,7 +128,7 @@ class SearchPathTests {
         sql(url).execute("ALTER SCHEMA public RENAME TO \"Our $1\"\"s?\"");
         table.open();
 
-        assertThat(table.sample("sites")).hasSize(1);
+        assertThat(new WorkerQueries(table.database()).sample("sites")).hasSize(1);
     }
 
     @ParameterizedTest
@@ -141,13 +139,8 @@ class SearchPathTests {
         try (Connection connection = connect(url).getConnection()) {
             DataSource pool = new SingleConnectionDataSource(connection, true);
             WorkerTable table = stores.opened(pool);
-            Outbox outbox = new Outbox(table, pool);
-            OutboxRow row = new OutboxRow(
-                    0,
-                    OpenStores.SITES,
-                    OutboxRow.Operation.RUN,
-                    1,
-                    Result.ofNew("Ada", new byte[0], WorkerEntry.Deadline.planned(0, 0)));
+            Outbox outbox = new Outbox(table.database(), pool);
+            OutboxRow row = new OutboxRow(0, OpenStores.SITES, OutboxRow.Operation.RUN, 1, "Ada", null);
             sql(url).execute("CREATE SCHEMA " + tenant);
             new JdbcTemplate(pool).execute(switchTo + " " + tenant);
 

@@ -20,7 +20,7 @@ public class SimulatedInstanceTable extends InstanceTable {
 
     /** {@code clock} is that of the database. */
     public SimulatedInstanceTable(SimulatedRows.Connection connection, LongSupplier clock) {
-        super(SimulatedTable.UNCONNECTED);
+        super(new WorkerSchema(SimulatedTable.UNCONNECTED, false));
         this.connection = connection;
         this.clock = clock;
     }

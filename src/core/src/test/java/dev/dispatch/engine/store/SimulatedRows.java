@@ -2,6 +2,7 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxRow;
+import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.Mark;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -129,24 +131,23 @@ public final class SimulatedRows {
     }
 
     /** See {@link Outbox#first}. A simulation never fills a page. */
-    List<Outbox.Committed> outboxOf(Set<RosterId> rosters) {
+    List<PendingRow> outboxOf(Set<RosterId> rosters) {
         return outbox.values().stream()
                 .filter(row -> rosters.contains(row.roster()))
                 .map(this::committed)
                 .toList();
     }
 
-    private Outbox.Committed committed(OutboxRow row) {
-        String name = row.worker().name();
+    private PendingRow committed(OutboxRow row) {
+        String name = row.name();
         WorkerSnapshot namesake = worker(name);
-        return new Outbox.Committed(
+        return new PendingRow(
                 row.roster(),
                 new Receipt(name, row.id(), row.createdAt()),
                 row.operation().name(),
-                row.worker(),
+                Objects.requireNonNull(row.worker()),
                 Math.max(row.createdAt(), namesake == null || namesake.lives() ? 0 : namesake.enlistedAt() + 1),
                 outbox.values().stream()
-                        .anyMatch(later ->
-                                later.id() > row.id() && later.worker().name().equals(name)));
+                        .anyMatch(later -> later.id() > row.id() && later.name().equals(name)));
     }
 }

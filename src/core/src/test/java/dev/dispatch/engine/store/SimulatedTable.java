@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxRelay;
+import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -21,9 +21,12 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 /** The table of workers in a simulated database, as one instance sees it. */
 public abstract class SimulatedTable implements FencedTable {
 
-    /** Only tells its name, and compares rows. */
-    static final WorkerTable UNCONNECTED =
-            new WorkerTable(new SingleConnectionDataSource(), Dialect.POSTGRESQL, "The simulated store", "simulation");
+    /** Only tells its name. */
+    static final Database UNCONNECTED = new Database(
+            new SingleConnectionDataSource(),
+            Dialect.POSTGRESQL,
+            "The simulated store",
+            WorkerSchema.names("simulation"));
 
     private final SimulatedRows.Connection connection;
 
@@ -45,7 +48,7 @@ public abstract class SimulatedTable implements FencedTable {
 
     @Override
     public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        List<Outbox.Committed> outbox = connection.read(rows -> rows.outboxOf(empty.keySet()));
+        List<PendingRow> outbox = connection.read(rows -> rows.outboxOf(empty.keySet()));
         empty.forEach((id, roster) -> {
             connection.read(rows -> rows.workersOf(id)).forEach(roster::restore);
             outbox.stream().filter(row -> row.roster().equals(id)).forEach(row -> roster.awaitOutbox(row.receipt()));

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.testing.MysqlServer;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;
@@ -64,10 +64,8 @@ enum TestDatabase {
         return new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
     }
 
-    /** Ends the connection that a table has beside the pool. */
-    static void close(WorkerTable table) {
-        if (table.dataSource instanceof Connections own) {
-            own.close();
-        }
+    /** The table of the cluster "shop". It is not open yet. */
+    static WorkerTable table(ApplicationDatabase database) {
+        return new WorkerTable(new WorkerSchema(database.withTables(WorkerSchema.names("shop")), true), "shop");
     }
 }

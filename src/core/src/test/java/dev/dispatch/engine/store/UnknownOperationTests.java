@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.outbox.OutboxBacklog;
 import dev.dispatch.engine.outbox.OutboxRelay;
+import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.worker.Workers;
@@ -38,8 +39,7 @@ class UnknownOperationTests {
             @SuppressWarnings("unchecked")
             Workers<Item> items = instance.getBean(Workers.class);
             JdbcTemplate sql = new JdbcTemplate(pool);
-            WorkerTable table =
-                    new WorkerTable(new ApplicationDatabase(TestDatabase.connect(pool.getJdbcUrl())), "shop");
+            WorkerTable table = TestDatabase.table(new ApplicationDatabase(TestDatabase.connect(pool.getJdbcUrl())));
 
             new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
                 items.onCommit().enlist("Ada", new Item("before", 0, 0, 0));
@@ -51,7 +51,7 @@ class UnknownOperationTests {
                 items.onCommit().enlist("Bo", new Item("asleep", 0, 0, 0));
             });
 
-            await().untilAsserted(() -> assertThat(OutboxBacklog.of(table))
+            await().untilAsserted(() -> assertThat(new OutboxTable(table.database()).backlog())
                     .map(OutboxBacklog::rows)
                     .containsExactly(OutboxRelay.PAGE + 2L));
             assertThat(items.find("Bo")).isPresent();
@@ -59,7 +59,7 @@ class UnknownOperationTests {
             assertThat(log.toString()).containsOnlyOnce("operation FUTURE");
 
             sql.update("UPDATE dispatch_outbox SET operation = 'RUN' WHERE operation = 'FUTURE'");
-            await().until(() -> OutboxBacklog.of(table).isEmpty());
+            await().until(() -> new OutboxTable(table.database()).backlog().isEmpty());
             assertThat(items.find("Ada").orElseThrow().state().shape()).isEqualTo("after");
         }
     }

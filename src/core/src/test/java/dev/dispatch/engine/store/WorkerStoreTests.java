@@ -13,14 +13,17 @@ import static org.mockito.Mockito.withSettings;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
-import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.NewWorker;
+import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Result;
 import dev.dispatch.engine.roster.Results;
@@ -35,7 +38,9 @@ import dev.dispatch.engine.save.CommitLoop;
 import dev.dispatch.engine.save.StoreLoop;
 import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -116,7 +121,8 @@ class WorkerStoreTests {
                 return super.getConnection();
             }
         };
-        table = new WorkerTable(pool, Dialect.SQLITE, "the store", "shop") {
+        Database database = new Database(pool, Dialect.SQLITE, "the store", WorkerSchema.names("shop"));
+        table = new WorkerTable(new WorkerSchema(database, true), "shop") {
             @Override
             public Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
                 commits.incrementAndGet();
@@ -124,7 +130,14 @@ class WorkerStoreTests {
                 return super.commit(epoch, checkpoints, now);
             }
         };
-        store = new WorkerStore(table, Acknowledge.PREFER_STORED, status, failures::add).opened();
+        store = new WorkerStore(
+                        new StoreConnections(database, database, database),
+                        table,
+                        null,
+                        TestSettings.of().store(),
+                        status,
+                        failures::add)
+                .opened();
         loop = loop(nanos::get);
         connections.set(0);
     }
@@ -142,7 +155,7 @@ class WorkerStoreTests {
     private static Instances instances() {
         Instances instances = mock(Instances.class, withSettings().stubOnly());
         when(instances.process()).thenReturn(HERE);
-        when(instances.permit()).thenReturn(Permit.ALWAYS);
+        when(instances.gate()).thenReturn(new InstanceGate(1, () -> 1, () -> Instance.State.ACTIVE));
         return instances;
     }
 
@@ -236,10 +249,10 @@ class WorkerStoreTests {
     }
 
     private void enlist(RosterId id, String prefix, int count) {
-        List<Result> workers = IntStream.range(0, count)
-                .mapToObj(place -> Result.ofNew(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
+        List<NewWorker> workers = IntStream.range(0, count)
+                .mapToObj(place -> new NewWorker(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
                 .toList();
-        roster(id).enlist(UUID.randomUUID(), Results.of(workers), LONG_AGO);
+        roster(id).enlist(UUID.randomUUID(), NewWorkers.of(workers), LONG_AGO);
     }
 
     private void terminate(RosterId id, String search) {
@@ -436,7 +449,7 @@ class WorkerStoreTests {
                 WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 60000)
                 INSERT INTO dispatch_workers (kind, roster, name, state, enlisted_at, turn, took_millis, version, paused, failures, ended_at)
                 SELECT iif(n % 2, 'a', 'b'), 0, 'w' || n, '1', 0, 0, 0, 0, 0, 0, n FROM numbers""");
-        assertThat(store.listEnded("a", "", 0, 0, 1).matching()).isEqualTo(10_000);
+        assertThat(store.reader().listEnded("a", "", 0, 0, 1).matching()).isEqualTo(10_000);
         Set<RosterId> own = Set.of(new RosterId("a", 0), new RosterId("b", 0));
         long now = System.currentTimeMillis();
 
@@ -454,7 +467,7 @@ class WorkerStoreTests {
     void lookupInAStoreThatFailsSaysWhy() {
         isConnected = completedFuture(false);
 
-        assertThatThrownBy(() -> store.findEnded("a", 0, "Ada", 0))
+        assertThatThrownBy(() -> store.reader().findEnded("a", 0, "Ada", 0))
                 .isInstanceOf(WorkersUnavailableException.class)
                 .hasMessage("the store failed: Connection refused");
     }

@@ -3,7 +3,6 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.ManualRuns;
@@ -14,8 +13,6 @@ import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.save.StoreStatus;
-import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +81,7 @@ class WorkerTableTests {
         this.database = database;
         this.pool = TestDatabase.connect(url);
         this.application = ItemApplication.pool(url);
-        this.table = new WorkerTable(new ApplicationDatabase(application), "shop");
+        this.table = TestDatabase.table(new ApplicationDatabase(application));
     }
 
     @BeforeEach
@@ -95,7 +92,7 @@ class WorkerTableTests {
 
     @AfterEach
     void close() {
-        TestDatabase.close(table);
+        table.database().disconnect();
         application.close();
     }
 
@@ -158,7 +155,7 @@ class WorkerTableTests {
                 .isEqualTo(worker("Failing", 1, "[1]", failure, 0));
         assertThat(load(new RosterId("sites", 6)).size()).isZero();
         assertThat(load(new RosterId("mails", 5)).size()).isZero();
-        assertThat(table.kinds()).containsExactly("sites");
+        assertThat(new WorkerQueries(table.database()).kinds()).containsExactly("sites");
     }
 
     /** Each pair of rows that can meet. The marks decide the order of saves, so no column does. */
@@ -214,7 +211,7 @@ class WorkerTableTests {
 
         Checkpoints.save(table, saved);
 
-        assertThat(table.kinds()).containsExactlyInAnyOrderElementsOf(names);
+        assertThat(new WorkerQueries(table.database()).kinds()).containsExactlyInAnyOrderElementsOf(names);
         assertThat(load(saved.keySet()))
                 .hasSameSizeAs(names)
                 .allSatisfy((id, roster) -> assertThat(roster.living())
@@ -351,7 +348,7 @@ class WorkerTableTests {
 
     @Test
     void endsStayForTheTimeOfTheirKindButAtLeastAnHour() {
-        table.expect(Map.of("sites", Duration.ofDays(7), "mails", Duration.ZERO));
+        table.setKinds(Map.of("sites", Duration.ofDays(7), "mails", Duration.ZERO));
         save(ended("Week", NOW - 7 * DAY), ended("Older", NOW - 7 * DAY - 1), worker("Ada", 1, "1", null, 0));
         RosterId mails = new RosterId("mails", 5);
         Checkpoints.save(
@@ -372,8 +369,8 @@ class WorkerTableTests {
                 ended("Third", NOW - 3 * DAY),
                 ended("Fourth", NOW - 4 * DAY),
                 worker("Ada", 1, "1", null, 0));
-        EndedRows ends = new EndedRows(table);
-        ends.keep(Map.of("sites", Duration.ofDays(7)), 3);
+        EndedWorkerCleanup ends = new EndedWorkerCleanup(table.database());
+        ends.setRetention(Map.of("sites", Duration.ofDays(7)), 3);
 
         ends.deleteOld(Set.of(SITES), NOW);
         assertThat(rows()).containsExactlyInAnyOrder("Ada", "Mail", "First", "Second", "Third");
@@ -384,13 +381,13 @@ class WorkerTableTests {
     }
 
     private List<String> listed(String search, long since, int page, int size) {
-        return store().listEnded("sites", search, since, page, size).workers().stream()
+        return reader().listEnded("sites", search, since, page, size).workers().stream()
                 .map(WorkerSnapshot::name)
                 .toList();
     }
 
-    private WorkerStore store() {
-        return new WorkerStore(table, Acknowledge.PREFER_STORED, new StoreStatus(Meters.NONE), failure -> {});
+    private StoreReader reader() {
+        return new StoreReader(table.database(), false);
     }
 
     @Test
@@ -402,11 +399,12 @@ class WorkerTableTests {
         assertThat(listed("", NOW - DAY, 0, 10)).containsExactly("d", "b", "a", "c");
         assertThat(listed("", NOW - DAY, 0, 2)).containsExactly("d", "b");
         assertThat(listed("", NOW - DAY, 1, 2)).containsExactly("a", "c");
-        assertThat(store().listEnded("sites", "", NOW - DAY, Integer.MAX_VALUE, 2))
+        assertThat(reader().listEnded("sites", "", NOW - DAY, Integer.MAX_VALUE, 2))
                 .isEqualTo(new Roster.Slice(4, 0, List.of()));
-        assertThat(store().findEnded("sites", 5, "c", NOW - DAY)).contains(ended("c", NOW - DAY));
+        assertThat(reader().findEnded("sites", 5, "c", NOW - DAY)).contains(ended("c", NOW - DAY));
         assertThat(List.of("Old", "Ada", "C", "\0"))
-                .allMatch(name -> store().findEnded("sites", 5, name, NOW - DAY).isEmpty());
+                .allMatch(
+                        name -> reader().findEnded("sites", 5, name, NOW - DAY).isEmpty());
     }
 
     @Test
@@ -456,24 +454,8 @@ class WorkerTableTests {
 
         Checkpoints.save(table, Map.of(SITES, ends));
 
-        assertThat(store().listEnded("sites", "", 0, 0, 10).workers()).isEqualTo(ends);
+        assertThat(reader().listEnded("sites", "", 0, 0, 10).workers()).isEqualTo(ends);
         assertThat(load(SITES).living()).containsExactly(withHistory("Living", 0, null));
-    }
-
-    @Test
-    void columnsThatAnEarlierVersionHasLeftBehindAreIgnored() {
-        save(withHistory("Namesake", NOW, Cause.FALLEN), withHistory("Failed", 0, null), withHistory("Ended", 0, null));
-        JdbcTemplate released = new JdbcTemplate(pool);
-        released.update("UPDATE dispatch_workers SET enlisted_at = enlisted_at + 1 WHERE name = 'Namesake'");
-        released.update("UPDATE dispatch_workers SET version = version + 1, failure = 'Other' WHERE name = 'Failed'");
-        released.update("UPDATE dispatch_workers SET ended_at = ? WHERE name = 'Ended'", NOW);
-
-        WorkerSnapshot namesake = table.find(SITES, "Namesake").orElseThrow();
-        assertThat(namesake.cause()).isNull();
-        assertThat(WorkerEntry.of(namesake).history()).isNull();
-        assertThat(WorkerEntry.of(table.find(SITES, "Failed").orElseThrow()).failure())
-                .isEqualTo(new WorkerEntry.Failure(0, NOW - 9, NOW - 8, NOW - 7, "Other", 0));
-        assertThat(table.find(SITES, "Ended")).contains(withHistory("Ended", NOW, null));
     }
 
     /** A page that had read the large state would be smaller. */
@@ -509,13 +491,14 @@ class WorkerTableTests {
     @Test
     void sampleHasExactStatesOfLivingWorkers() {
         save(worker("Ada", 1, "\"\\u0000\"", null, 0), worker("Bob", 1, "1", null, NOW));
-        assertThat(table.sample("sites")).containsExactly("\"\\u0000\"".getBytes(StandardCharsets.UTF_8));
-        assertThat(table.sample("mails")).isEmpty();
+        assertThat(new WorkerQueries(table.database()).sample("sites"))
+                .containsExactly("\"\\u0000\"".getBytes(StandardCharsets.UTF_8));
+        assertThat(new WorkerQueries(table.database()).sample("mails")).isEmpty();
 
         save(IntStream.range(0, 30)
                 .mapToObj(place -> worker("w" + place, 1, "1", null, 0))
                 .toArray(WorkerSnapshot[]::new));
-        assertThat(table.sample("sites")).hasSize(20);
+        assertThat(new WorkerQueries(table.database()).sample("sites")).hasSize(20);
     }
 
     @Test
@@ -623,17 +606,5 @@ class WorkerTableTests {
         new JdbcTemplate(pool).update("UPDATE dispatch_workers SET state = '\"mended\"'");
 
         assertThat(state("Ada")).isEqualTo("\"mended\"");
-    }
-
-    @Test
-    void loadMakesTheStateOfAnEarlierVersionQueryable() throws IOException {
-        String state = device("\"\\u0000\"");
-        save(worker("Ada", 1, "1", null, 0));
-        new JdbcTemplate(pool).update("UPDATE dispatch_workers SET state = ?", state);
-
-        assertThat(state("Ada")).isEqualTo(state);
-
-        assertThat(queryAsInTheGuide()).containsExactly("Ada");
-        assertThat(state("Ada")).isEqualTo(state);
     }
 }

@@ -4,7 +4,7 @@ import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxRow.Operation;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -85,11 +85,12 @@ final class SimulatedTransactions {
                 new RosterId(SimulatedWorkers.KIND, world.key(name)),
                 operation,
                 time.now(),
-                Result.ofNew(name, state, new Once().afterEnlistment(time.now(), 0)));
+                name,
+                new NewWorker(name, state, new Once().afterEnlistment(time.now(), 0)));
     }
 
     private void commit(OutboxRow row) {
-        String name = row.worker().name();
+        String name = row.name();
         int stamp = (int) row.id();
         world.log("%s of %s with #%d commits", row.operation(), name, stamp);
         world.database.rows.outbox.put(row.id(), row);
@@ -144,11 +145,7 @@ final class SimulatedTransactions {
     /** What a crash of all would leave now: each mail has either its row in the outbox or its worker. */
     void checkStore() {
         Set<String> waiting = new HashSet<>();
-        world.database
-                .rows
-                .outbox
-                .values()
-                .forEach(row -> waiting.add(row.worker().name()));
+        world.database.rows.outbox.values().forEach(row -> waiting.add(row.name()));
         for (String mail : mails) {
             boolean isSaved = world.database.rows.worker(mail) != null;
             require(Invariant.OUTBOX_ROW_TAKES_EFFECT, isSaved || waiting.contains(mail), () -> mail + " is nowhere");

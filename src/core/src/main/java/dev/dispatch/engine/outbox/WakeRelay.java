@@ -1,15 +1,16 @@
-package dev.dispatch.engine.registry.protocol;
+package dev.dispatch.engine.outbox;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.roster.Roster;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the owner of a roster that the outbox has rows for it. */
-public final class WakeStore implements EntryProcessor<Integer, Roster, Boolean>, ReadOnly, HazelcastInstanceAware {
+final class WakeRelay implements EntryProcessor<Integer, Roster, Boolean>, ReadOnly, HazelcastInstanceAware {
 
     private static final long serialVersionUID = 1;
 

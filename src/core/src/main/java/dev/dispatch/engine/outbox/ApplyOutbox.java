@@ -1,5 +1,7 @@
-package dev.dispatch.engine.registry.protocol;
+package dev.dispatch.engine.outbox;
 
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Receipt;
 import dev.dispatch.engine.roster.WorkerRoster;

@@ -1,0 +1,18 @@
+package dev.dispatch.engine.outbox;
+
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+
+import dev.dispatch.engine.cluster.member.CompactType;
+import java.util.List;
+
+/** The Compact types of the commands that the outbox sends to rosters. */
+public final class OutboxTypes {
+    private OutboxTypes() {}
+
+    public static List<CompactType<?>> all() {
+        return List.of(
+                recordType("dispatch.apply-outbox", ApplyOutbox.class),
+                recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
+                new CompactType<>("dispatch.wake-store", new WakeRelay(), in -> new WakeRelay(), (out, wake) -> {}));
+    }
+}

@@ -1,0 +1,50 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.engine.sql.ApplicationDatabase;
+import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.TableNames;
+import javax.sql.DataSource;
+
+/**
+ * The ways in which an instance reaches its store. They use separate connections, so that a long save delays neither a heartbeat nor a
+ * lookup. None of them connects before it is used.
+ *
+ * @param saves loads and saves rosters, and reads the outbox
+ * @param heartbeats serves the {@link InstanceTable}, with a short timeout
+ * @param lookups serves the {@link StoreReader}
+ */
+record StoreConnections(Database saves, Database heartbeats, Database lookups) {
+    /** For a store in the database of the application. */
+    static StoreConnections to(DataSource bean, TableNames names) {
+        return of(
+                new ApplicationDatabase(bean).withTables(names),
+                new ApplicationDatabase(bean, InstanceTable.TIMEOUT).withTables(names));
+    }
+
+    /** For a store with a file or URL of its own. */
+    static StoreConnections to(StoreLocation location, DispatchProperties.Store settings, TableNames names) {
+        String place = location.toString();
+        if (location.file() != null) {
+            // All share one pool, because all connections must be reopened together if somebody replaces the file
+            Database file = new Database(Connections.to(location, settings, true), Dialect.SQLITE, place, names);
+            return new StoreConnections(file, file, file);
+        }
+        return of(
+                new Database(Connections.to(location, settings), Dialect.POSTGRESQL, place, names),
+                new Database(Connections.to(location, settings), Dialect.POSTGRESQL, place, names));
+    }
+
+    private static StoreConnections of(Database saves, Database heartbeats) {
+        return new StoreConnections(
+                saves, heartbeats.withStrictTimeout(InstanceTable.TIMEOUT), saves.withoutIdleConnections());
+    }
+
+    void close() {
+        heartbeats.disconnect();
+        saves.disconnect();
+    }
+}
