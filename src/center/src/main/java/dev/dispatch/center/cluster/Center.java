@@ -45,6 +45,11 @@ public record Center(
     }
 
     @Override
+    public String name() {
+        return city;
+    }
+
+    @Override
     public Center seenAs(State known, boolean isReader) {
         return new Center(
                 id,

@@ -6,10 +6,10 @@ import com.hazelcast.spring.context.SpringManagedContext;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.settings.HttpAddress;
 import dev.dispatch.engine.cluster.City;
-import dev.dispatch.engine.cluster.CityClaims;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.MicrometerMeters;
+import dev.dispatch.engine.cluster.NameClaims;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
@@ -62,7 +62,7 @@ class CenterConfiguration {
     @Bean
     LocalCenter localCenter(
             LocalInstance instance,
-            CityClaims claims,
+            NameClaims claims,
             DispatchProperties properties,
             CenterProperties settings,
             InstantSource clusterClock) {

@@ -1,9 +1,9 @@
 package dev.dispatch.center.cluster;
 
-import dev.dispatch.engine.cluster.CityClaims;
-import dev.dispatch.engine.cluster.CityClaims.Claim;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.NameClaims;
+import dev.dispatch.engine.cluster.NameClaims.Claim;
 import dev.dispatch.engine.cluster.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +23,7 @@ import org.springframework.stereotype.Component;
 public class Centers {
     private final Instances instances;
     private final LocalCenter self;
-    private final CityClaims claims;
+    private final NameClaims claims;
     private final InstantSource clock;
     private final BackgroundQuery<Map<String, Claim>> claimsQuery;
     private volatile Map<String, Claim> latestClaims = Map.of();
@@ -31,7 +31,7 @@ public class Centers {
     Centers(
             Instances instances,
             LocalCenter self,
-            CityClaims claims,
+            NameClaims claims,
             InstantSource clusterClock,
             TaskFailures failures) {
         this.instances = instances;

@@ -73,32 +73,32 @@ public class EventFeed {
 
     @EventListener
     void on(InstanceEvent.Joined event) {
-        add(FeedEvent.Type.CENTER_JOINED, event.city() + " joined", null, event.city());
+        add(FeedEvent.Type.CENTER_JOINED, event.name() + " joined", null, event.name());
     }
 
     @EventListener
     void on(InstanceEvent.Rejoined event) {
-        add(FeedEvent.Type.CENTER_JOINED, event.city() + " rejoined after a split", null, event.city());
+        add(FeedEvent.Type.CENTER_JOINED, event.name() + " rejoined after a split", null, event.name());
     }
 
     @EventListener
     void on(InstanceEvent.Left event) {
-        add(FeedEvent.Type.CENTER_LEFT, event.city() + " left", null, event.city());
+        add(FeedEvent.Type.CENTER_LEFT, event.name() + " left", null, event.name());
     }
 
     @EventListener
     void on(InstanceEvent.Lost event) {
-        add(FeedEvent.Type.CENTER_LOST, event.city() + " was lost", null, event.city());
+        add(FeedEvent.Type.CENTER_LOST, event.name() + " was lost", null, event.name());
     }
 
     @EventListener
     void on(InstanceEvent.Drained event) {
-        add(CENTER_DRAINED, event.city() + " was drained", null, event.city());
+        add(CENTER_DRAINED, event.name() + " was drained", null, event.name());
     }
 
     @EventListener
     void on(InstanceEvent.Resumed event) {
-        add(CENTER_RESUMED, event.city() + " takes superheroes again", null, event.city());
+        add(CENTER_RESUMED, event.name() + " takes superheroes again", null, event.name());
     }
 
     @EventListener

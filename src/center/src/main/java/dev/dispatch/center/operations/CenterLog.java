@@ -47,12 +47,12 @@ final class CenterLog {
 
     @EventListener
     void log(Left event) {
-        log.info("{} left the cluster; its superheroes have moved to the other centers", event.city());
+        log.info("{} left the cluster; its superheroes have moved to the other centers", event.name());
     }
 
     @EventListener
     void log(Lost event) {
-        log.warn("Lost {}; the other centers take over its superheroes", event.city());
+        log.warn("Lost {}; the other centers take over its superheroes", event.name());
     }
 
     /** Runs before {@link GracefulExit} begins the shutdown. */

@@ -75,7 +75,7 @@ public class HeroRegistry {
             return Optional.empty();
         }
         LocatedWorker worker = rosters.locate(enlisted);
-        events.publishEvent(new HeroEvent.Enlisted(name.value(), worker.center()));
+        events.publishEvent(new HeroEvent.Enlisted(name.value(), worker.instance()));
         return Optional.of(worker);
     }
 

@@ -130,7 +130,7 @@ public final class TestCenter {
     /** The names of those whose home is the center of a city. */
     Set<String> namesIn(String city) {
         return everybody().values().stream()
-                .filter(worker -> worker.center().equals(city))
+                .filter(worker -> worker.instance().equals(city))
                 .map(worker -> worker.worker().name())
                 .collect(Collectors.toSet());
     }

@@ -99,7 +99,7 @@ class WorkerPagerTests extends SharedClusterTest {
         Comparator<LocatedWorker> ofHeroes =
                 Comparator.comparing(LocatedWorker::worker, order.comparator(Superhero.TYPE.sortKeys()));
         return order.equals(WorkerOrder.CENTER)
-                ? Comparator.comparing(LocatedWorker::center).thenComparing(ofHeroes)
+                ? Comparator.comparing(LocatedWorker::instance).thenComparing(ofHeroes)
                 : ofHeroes;
     }
 }

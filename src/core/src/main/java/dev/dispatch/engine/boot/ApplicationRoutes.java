@@ -46,7 +46,7 @@ final class ApplicationRoutes implements RequestPredicate, SmartInitializingSing
         }
     }
 
-    /** A route without methods has all. */
+    /** Adds a route of the application. An empty set of methods matches all methods. */
     private synchronized void add(String pattern, Set<RequestMethod> methods) {
         if ((pattern + "/").startsWith(path + "/")) {
             log.warn(

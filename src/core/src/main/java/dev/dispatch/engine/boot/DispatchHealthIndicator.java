@@ -23,7 +23,7 @@ import org.springframework.context.ApplicationListener;
  */
 final class DispatchHealthIndicator
         implements HealthIndicator, ApplicationListener<AvailabilityChangeEvent<LivenessState>> {
-    /** As in the alert on lateness. */
+    /** The same threshold as in the alert on late turns. */
     private static final Duration LATE = Duration.ofSeconds(10);
 
     private final WorkerEngine engine;

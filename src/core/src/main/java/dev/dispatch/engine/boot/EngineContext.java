@@ -42,7 +42,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The Spring context of the engine. It has the settings of the application and the beans of {@link EmbeddedInstance}. It starts in two steps:
+ * The Spring context of the engine. It has the settings of the application and the beans of {@link EngineConfiguration}. It starts in two steps:
  * {@link #startMember} creates the beans, and {@link #start} joins the cluster.
  */
 final class EngineContext extends AnnotationConfigApplicationContext {
@@ -100,7 +100,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
                 MemberConfigCustomizer.class,
                 () -> config -> Overview.configure(config, version(application)));
         registerBean(LIFECYCLE_PROCESSOR_BEAN_NAME, ExplicitStart.class, ExplicitStart::new);
-        register(EmbeddedInstance.class);
+        register(EngineConfiguration.class);
     }
 
     /** Creates all beans, and with them the Hazelcast member. */

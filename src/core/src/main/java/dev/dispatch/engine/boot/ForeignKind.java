@@ -65,7 +65,10 @@ final class ForeignKind implements OutboxRelay.Kind {
         return null;
     }
 
-    /** Has the latest turns saved, and returns whether nothing is unsaved. It asks all rosters, because some may still move here. */
+    /**
+     * Requests a save of the latest turns, and returns whether all changes are saved. It asks all rosters, because
+     * some may still migrate here.
+     */
     boolean flush() {
 
         if (!rosters.areStored()) {
@@ -83,7 +86,10 @@ final class ForeignKind implements OutboxRelay.Kind {
                 .noneMatch(roster -> roster.isLoaded() && roster.needsSave());
     }
 
-    /** Has the rosters of this instance loaded again when the kind returns, because another application may change their rows meanwhile. */
+    /**
+     * Unloads the rosters of this instance, so that they are loaded again if the kind returns. Another application may
+     * change their rows meanwhile.
+     */
     void invalidate() {
         if (rosters().areStored()) {
             rosters().unloadLocal().orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();

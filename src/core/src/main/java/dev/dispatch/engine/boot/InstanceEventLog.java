@@ -17,12 +17,12 @@ record InstanceEventLog(ApplicationEventPublisher application) {
 
     @EventListener
     void log(Left event) {
-        log.info("{} left; its workers have moved to the other instances", event.city());
+        log.info("{} left; its workers have moved to the other instances", event.name());
     }
 
     @EventListener
     void log(Lost event) {
-        log.warn("Lost {}; the instances that go on take over its workers", event.city());
+        log.warn("Lost {}; the instances that go on take over its workers", event.name());
     }
 
     @EventListener

@@ -64,7 +64,7 @@ final class RunningKinds {
     private volatile Optional<ClusterWatch> watch = Optional.empty();
     private volatile Optional<ForeignKinds> foreign = Optional.empty();
 
-    /** Starts nothing yet. {@code engine} has the beans of {@link EmbeddedInstance}. */
+    /** Starts nothing yet. {@code engine} has the beans of {@link EngineConfiguration}. */
     RunningKinds(BeanFactory engine, Optional<WorkerStore> store, InstantSource clock) {
         this.member = engine.getBean(HazelcastInstance.class);
         this.instances = engine.getBean(Instances.class);

@@ -16,9 +16,9 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 
 /**
- * Keeps the instance of a Spring Boot test apart from all others, whatever the files of the application and the variables of the machine
- * say. The instance gets no store either: it would load and run the workers of all that share the store. Only the test's own settings can
- * ask for a cluster or a store.
+ * Isolates the instance of a Spring Boot test from all others, regardless of the application's settings and of
+ * environment variables. The instance gets no store either, because it would run the workers of each application that
+ * shares that store. Only the test's own settings can ask for a cluster or a store.
  */
 record TestIsolation(TestEnvironment test) {
 

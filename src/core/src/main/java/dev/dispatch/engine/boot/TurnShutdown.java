@@ -62,12 +62,12 @@ record TurnShutdown(Collection<TurnRunner<?>> kinds, Drain drain, InstanceGate g
         // With too few instances, rosters accept no results, so the turns would be repeated anyway
         BooleanSupplier isWorthWaiting = gate::hasEnoughInstances;
         Duration first = timeout.compareTo(LATEST_MIGRATION_START) < 0 ? timeout : LATEST_MIGRATION_START;
-        if (!await(() -> haveTurnsEnded() || drain.isMoving(), first, isWorthWaiting)) {
+        if (!await(() -> haveTurnsEnded() || drain.isMigrating(), first, isWorthWaiting)) {
             return await(this::haveTurnsEnded, timeout.minus(first), isWorthWaiting);
         }
         if (!haveTurnsEnded()) {
             kinds.forEach(TurnRunner::resumeTurns);
-            await(() -> !drain.isMoving(), MIGRATION_TIMEOUT, isWorthWaiting);
+            await(() -> !drain.isMigrating(), MIGRATION_TIMEOUT, isWorthWaiting);
             kinds.forEach(TurnRunner::endTurns);
         }
         return await(this::haveTurnsEnded, timeout, isWorthWaiting);

@@ -37,7 +37,7 @@ final class TurnStarter {
     synchronized void startNow() {
         if (isWaiting) {
             isWaiting = false;
-            drain.takeWorkers();
+            drain.allowPromotion();
             kinds.takeTurns(background);
         }
     }

@@ -142,8 +142,8 @@ final class WorkerEngine
 
     private void joinCluster() {
         Overview overview = new Overview(member(), instances(), context.getBean(AloneCheck.class), store, membership);
-        drain().awaitTurns(runningKinds()::areIdle);
-        drain().defer();
+        drain().setIdleCheck(runningKinds()::areIdle);
+        drain().deferPromotion();
         context.start();
         context.getBean(ShortageLog.class).start();
         membership.ifPresent(MembershipService::allowResets);

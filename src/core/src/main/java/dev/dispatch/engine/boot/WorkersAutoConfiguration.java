@@ -83,7 +83,7 @@ class WorkersAutoConfiguration {
         return bind(settings, "dispatch.enabled", Boolean.class).orElse(true);
     }
 
-    /** Not {@code @ConditionalOnProperty}, which takes {@code off}, {@code no} and {@code 0} for true. */
+    /** Replaces {@code @ConditionalOnProperty}, which treats {@code off}, {@code no} and {@code 0} as true. */
     static class Enabled implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

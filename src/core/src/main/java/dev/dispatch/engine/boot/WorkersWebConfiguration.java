@@ -2,7 +2,7 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.console.ConsoleAccess;
 import dev.dispatch.engine.console.ConsoleRoutes;
-import dev.dispatch.engine.console.Kinds;
+import dev.dispatch.engine.console.KindLookup;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.worker.Workers;
 import java.util.Properties;
@@ -50,7 +50,7 @@ class WorkersWebConfiguration {
                 path(settings),
                 access(settings),
                 traceUrl(settings),
-                new Kinds(
+                new KindLookup(
                         engine::clusterKinds,
                         engine.kinds()::containsKey,
                         kind -> engine.runningKinds().strandedRosters(kind)),
@@ -103,7 +103,7 @@ class WorkersWebConfiguration {
         return path.replaceFirst("/$", "");
     }
 
-    /** Not {@code @ConditionalOnProperty}, which takes {@code off}, {@code no} and {@code 0} for true. */
+    /** Replaces {@code @ConditionalOnProperty}, which treats {@code off}, {@code no} and {@code 0} as true. */
     static class Enabled implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

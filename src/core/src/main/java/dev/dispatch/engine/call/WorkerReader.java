@@ -66,7 +66,7 @@ final class WorkerReader<S> {
         return new Status<>(
                 worker.name(),
                 kind.read(worker).state(),
-                located.center(),
+                located.instance(),
                 worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
                 entry.paused(),
                 entry.failure() == null || !entry.isFailing()

@@ -1,4 +1,4 @@
-/** The path of a call, from a method of {@code Workers} to the roster of the worker. */
+/** The {@code Workers} beans, and the path of their calls to the rosters; begin with {@code KindWorkers}. */
 @NullMarked
 package dev.dispatch.engine.call;
 

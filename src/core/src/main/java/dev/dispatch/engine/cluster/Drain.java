@@ -27,21 +27,25 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
- * Drains and resumes this instance on request. A drained instance is a lite member: it holds no data, and reaches that of the others. It does not
- * resume when it loses the others: a machine that is cut off for maintenance would then run all stored workers a second time.
+ * Moves this instance between the two roles of a Hazelcast member. A data member holds rosters. A lite member holds
+ * none, but can call those of the others.
  *
- * <p>The instance of an application that is still starting is a lite member, too, for as long as the others can do without it. With a member
- * list, no instance becomes a data member without its permit: at the start, after a reset, and when it resumes.
+ * <p>A drain demotes the instance to a lite member, and a resume promotes it again. A drained instance does not resume
+ * by itself when it loses the others. Otherwise a machine that is disconnected for maintenance would run all stored
+ * workers a second time.
+ *
+ * <p>An instance also stays a lite member while its application starts, unless the others need it. With a member list,
+ * each promotion needs a permit.
  */
 @Component
 public class Drain implements DisposableBean {
     private static final Duration STEP = Duration.ofMillis(200);
 
     /** How long the last active instance waits for a drained one to resume. {@code bin/cluster} kills an instance after 30 s. */
-    private static final Duration HANDOVER = Duration.ofSeconds(15);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(15);
 
     /** How long a start waits for its promotion. */
-    private static final Duration PROMOTION = Duration.ofSeconds(60);
+    private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration POLL = Duration.ofMillis(2);
 
@@ -49,11 +53,11 @@ public class Drain implements DisposableBean {
 
     private final HazelcastInstance hazelcast;
     private final Instances instances;
-    private final CityClaims claims;
+    private final NameClaims claims;
     private final ApplicationEventPublisher events;
     private final int backups;
     private final ThreadPoolTaskScheduler thread;
-    // Apart from the steps, which can wait long for a member that a split has cut off
+    // Promotions have their own thread, because a step can wait long for a member that a split has cut off
     private final ThreadPoolTaskScheduler promotions;
     private @Nullable Future<?> steps;
     private volatile BooleanSupplier isIdle = () -> true;
@@ -64,7 +68,7 @@ public class Drain implements DisposableBean {
     Drain(
             HazelcastInstance hazelcast,
             Instances instances,
-            CityClaims claims,
+            NameClaims claims,
             ApplicationEventPublisher events,
             DispatchProperties properties,
             TaskFailures failures) {
@@ -88,23 +92,27 @@ public class Drain implements DisposableBean {
     }
 
     /** Keeps this instance draining until {@code isIdle} says that no turn runs here. */
-    public void awaitTurns(BooleanSupplier isIdle) {
+    public void setIdleCheck(BooleanSupplier isIdle) {
         this.isIdle = isIdle;
     }
 
-    /** Before the start: leaves the workers to the other instances until {@link #takeWorkers}, unless they need this one. */
-    public void defer() {
+    /**
+     * Leaves the workers to the other instances until {@link #allowPromotion}, unless they need this one. Must be
+     * called before the join.
+     */
+    public void deferPromotion() {
         isDeferred = true;
     }
 
-    public void takeWorkers() {
+    public void allowPromotion() {
         isDeferred = false;
         thread.execute(this::step);
     }
 
     /**
-     * Runs a wait of a stopping instance, and returns its result. If the wait takes longer than a step, this instance drains as soon as
-     * enough others are active. Not at once: a short stop moves the workers as fast, and only once if all instances stop together.
+     * Runs {@code wait} at a stopping instance, and returns its result. If that takes longer than one step, the
+     * instance drains meanwhile, as soon as enough others are active. A quick stop needs no drain, because the
+     * shutdown migrates the rosters anyway. A drain would even migrate them twice if all instances stop together.
      */
     public boolean drainWhile(BooleanSupplier wait) {
         Future<?> requests =
@@ -117,7 +125,7 @@ public class Drain implements DisposableBean {
     }
 
     /** Whether rosters are moving away from this instance. */
-    public boolean isMoving() {
+    public boolean isMigrating() {
         return instances.self().state() == State.DRAINING
                 && hazelcast.getLifecycleService().isRunning()
                 && holdsData();
@@ -142,7 +150,7 @@ public class Drain implements DisposableBean {
             instances.self().become(State.JOINING);
             instances.gate().subscribe(this::wake);
             wake();
-        } else if (mayWait()) {
+        } else if (mayStayLite()) {
             instances.self().become(State.JOINING);
             beginSteps();
         } else {
@@ -153,14 +161,14 @@ public class Drain implements DisposableBean {
     /**
      * Waits for the promotion of this starting instance. Returns at once if it has no permit, or if the others can do without it.
      *
-     * @throws StartRefusedException if an instance that has started at the same time has its city, or another password
+     * @throws StartRefusedException if an instance that has started at the same time has its name, or another password
      */
     public void awaitJoined() {
         long start = System.nanoTime();
         while (instances.self().state() == State.JOINING
                 && shouldHoldData()
                 && hazelcast.getLifecycleService().isRunning()
-                && System.nanoTime() - start < PROMOTION.toNanos()) {
+                && System.nanoTime() - start < PROMOTION_TIMEOUT.toNanos()) {
             ProcessShutdown.requireNone();
             LockSupport.parkNanos(POLL.toNanos());
         }
@@ -184,14 +192,17 @@ public class Drain implements DisposableBean {
     private boolean shouldHoldData() {
         return instances.gate().permit().isGranted()
                 && switch (instances.self().state()) {
-                    case JOINING, ACTIVE -> !mayWait();
+                    case JOINING, ACTIVE -> !mayStayLite();
                     case DRAINED -> !requested;
                     default -> false;
                 };
     }
 
-    /** Not if the others lack a member for their backups: one crash would then lose what this instance has acknowledged. */
-    private boolean mayWait() {
+    /**
+     * Whether the others can do without this starting instance. They need it if they have too few members for their
+     * backups, because one crash would then lose acknowledged changes.
+     */
+    private boolean mayStayLite() {
         return isDeferred
                 && !holdsData()
                 && instances.gate().hasEnoughInstances()
@@ -245,7 +256,7 @@ public class Drain implements DisposableBean {
         endSteps(self);
     }
 
-    /** Goes on if the request is withdrawn: Hazelcast cannot cancel a demotion. */
+    /** Continues a drain, even if the request was withdrawn, because Hazelcast cannot cancel a demotion. */
     private void drain(LocalInstance self) {
         if (holdsData() && dataMembers().size() == 1) {
             log.warn(
@@ -273,8 +284,8 @@ public class Drain implements DisposableBean {
             refusal = e;
             events.publishEvent(e);
         }
-        // After the claim, which reads from all members. In a new cluster, a backup can else overtake the partition
-        // table, and is lost for 5 s
+        // This write must follow the claim, which reads from all members. Otherwise, in a new cluster, its backup can
+        // reach a member before the partition table does, and the write waits 5 s
         instances.control().release(self.id());
         return true;
     }
@@ -285,15 +296,15 @@ public class Drain implements DisposableBean {
         events.publishEvent(new InstanceEvent.Resumed(self.city()));
     }
 
-    /** Called at every instance when a member is gone. */
+    /** Cancels the drain of the last data member. Each instance calls this when a member is gone. */
     void cancelIfLast() {
-        List<Member> holders = dataMembers();
-        if (holders.size() == 1
+        List<Member> dataMembers = dataMembers();
+        if (dataMembers.size() == 1
                 && instances
-                        .status(holders.get(0).getUuid())
+                        .status(dataMembers.get(0).getUuid())
                         .filter(status -> status.state() == State.DRAINING)
                         .isPresent()) {
-            MemberPromotion.cancelDemotion(hazelcast, holders.get(0));
+            MemberPromotion.cancelDemotion(hazelcast, dataMembers.get(0));
         }
     }
 
@@ -303,13 +314,13 @@ public class Drain implements DisposableBean {
         long start = System.nanoTime();
         while (hazelcast.getLifecycleService().isRunning()
                 && holdsData()
-                && System.nanoTime() - start < HANDOVER.toNanos()) {
-            Optional<Instance> heir =
+                && System.nanoTime() - start < HANDOVER_TIMEOUT.toNanos()) {
+            Optional<Instance> successor =
                     instances.heirs(instances.self().id()).stream().findFirst();
-            if (heir.isEmpty() || heir.get().state() == State.ACTIVE) {
+            if (successor.isEmpty() || successor.get().state() == State.ACTIVE) {
                 return;
             }
-            instances.control().setDrained(heir.get(), false);
+            instances.control().setDrained(successor.get(), false);
             LockSupport.parkNanos(STEP.toNanos());
         }
     }

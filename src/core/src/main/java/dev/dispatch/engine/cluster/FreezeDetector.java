@@ -16,10 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Suspends turns after this process was frozen for so long that the cluster may have removed it, so that its copies may be stale.
- * It takes no turns until others confirm that it is still a member, or it has rejoined, or for a limited time if it finds no other
- * instance. Then it acts alone, like one side of a split.
- * Times are {@link System#nanoTime()}. Thread-safe.
+ * Detects that this process was frozen for so long that the cluster may have removed it. Its rosters may then be
+ * stale, so its turns are suspended. An instance with a member list does not need this class.
+ *
+ * <p>The suspension ends when another instance confirms the membership, or when this instance has rejoined. It also
+ * ends after {@link #MAX_SUSPENSION}, and the instance then acts alone, like one side of a split. Times are {@link
+ * System#nanoTime()}. Thread-safe.
  */
 public final class FreezeDetector extends MembershipAdapter {
     /** Enough for two attempts to find the cluster, and the merge. */
@@ -28,8 +30,11 @@ public final class FreezeDetector extends MembershipAdapter {
 
     private static final Logger log = LoggerFactory.getLogger(FreezeDetector.class);
 
-    /** The others count from the last heartbeat, which may have been sent one interval before the freeze. Half a second is reserve. */
-    private final Duration unnoticed;
+    /**
+     * The failure detection time, less one heartbeat interval and a margin. The other members count from the last
+     * heartbeat, which may have been sent one interval before the freeze.
+     */
+    private final Duration longestSafeFreeze;
 
     private long lastCheck;
     private long suspendedUntil;
@@ -38,13 +43,15 @@ public final class FreezeDetector extends MembershipAdapter {
 
     /** @param failureDetection the time after which a silent instance is lost */
     public FreezeDetector(Duration failureDetection) {
-        unnoticed = failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
+        longestSafeFreeze =
+                failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
     }
 
     /**
-     * Starts to watch a member, and returns what says whether turns are suspended. It must be asked at least once a second.
+     * Starts to watch a member. Returns a check of whether turns are suspended, which must be called at least once a
+     * second.
      *
-     * @param askOthers asks other instances something that they answer only to a member
+     * @param askOthers sends a request that other instances answer only if the sender is still a member
      */
     public BooleanSupplier watch(HazelcastInstance hazelcast, Supplier<CompletionStage<?>> askOthers) {
         Cluster cluster = hazelcast.getCluster();
@@ -88,7 +95,8 @@ public final class FreezeDetector extends MembershipAdapter {
 
     /** Returns whether to take no turns at this time, and otherwise remembers the present members. */
     public synchronized boolean suspendsTurns(long nanoTime, Set<?> present) {
-        if (nanoTime - lastCheck > unnoticed.toNanos() && members.size() != 1) { // nobody removes a lone instance
+        if (nanoTime - lastCheck > longestSafeFreeze.toNanos()
+                && members.size() != 1) { // nobody removes a lone instance
             log.warn(
                     "This process was frozen for {} s and may have been removed from the cluster; it takes no turns"
                             + Terms.of(" until another instance confirms its membership, or for {} s"),
@@ -105,7 +113,7 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     public synchronized void rejoined() {
-        suspendedUntil = lastCheck - unnoticed.toNanos(); // also for a thread that has read the time earlier
+        suspendedUntil = lastCheck - longestSafeFreeze.toNanos(); // also for a thread that has read the time earlier
     }
 
     /** Identifies the current suspension. */
@@ -114,8 +122,8 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     /**
-     * Others have answered a question that was asked during this suspension. If the members are not those of the last check before it,
-     * that proves nothing: the remaining ones may be on this side of a split.
+     * Ends a suspension, because other instances have answered a request that was sent during it. The answer counts
+     * only if the members are the same as before the freeze. Otherwise it may come from this side of a split.
      */
     public synchronized void confirmed(long suspension, Set<?> present) {
         if (suspension == suspendedUntil && present.equals(members)) {

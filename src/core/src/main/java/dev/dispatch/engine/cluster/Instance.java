@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.UUID;
 
-/** The status of an instance, as it announces it to the others. The program around the engine can add figures; see {@link LocalInstance#extend}. */
+/**
+ * The status that an instance announces to the others. A center adds its own figures; see {@link
+ * LocalInstance#extend}.
+ */
 public interface Instance {
     enum State {
         /** Holds no workers yet. */
@@ -23,7 +26,7 @@ public interface Instance {
     UUID id();
 
     /** Its name, which is unique among live instances. */
-    String city();
+    String name();
 
     State state();
 
@@ -35,11 +38,11 @@ public interface Instance {
     /** The maximum size of its heap in bytes; 0 if unknown. */
     long maxHeap();
 
-    /** As the reader sees it: a lost instance cannot announce that it is lost. */
+    /** Returns a copy with what only the reading instance knows, for example that this instance is lost. */
     Instance seenAs(State known, boolean isReader);
 
     /** A status without figures. */
-    record Plain(UUID id, String city, State state, boolean self, Instant reportedAt, long maxHeap)
+    record Plain(UUID id, String name, State state, boolean self, Instant reportedAt, long maxHeap)
             implements Instance {
         /** Accepts a state that only newer versions know. */
         public Plain {
@@ -48,7 +51,7 @@ public interface Instance {
 
         @Override
         public Plain seenAs(State known, boolean isReader) {
-            return new Plain(id, city, known, isReader, reportedAt, maxHeap);
+            return new Plain(id, name, known, isReader, reportedAt, maxHeap);
         }
     }
 }

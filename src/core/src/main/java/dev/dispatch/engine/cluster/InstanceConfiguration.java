@@ -7,7 +7,7 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MergePolicyConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.merge.DiscardMergePolicy;
-import dev.dispatch.engine.cluster.CityClaims.Claim;
+import dev.dispatch.engine.cluster.NameClaims.Claim;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -25,9 +25,9 @@ class InstanceConfiguration {
     MemberConfigCustomizer instanceData() {
         return config -> {
             // Claims are few and must survive: they get the maximum number of backups
-            config.addMapConfig(new MapConfig(CityClaims.MAP).setBackupCount(MAX_BACKUPS));
+            config.addMapConfig(new MapConfig(NameClaims.MAP).setBackupCount(MAX_BACKUPS));
             // The two sides of a split count their versions apart
-            config.addMapConfig(new MapConfig(CityClaims.VERSIONS)
+            config.addMapConfig(new MapConfig(NameClaims.VERSIONS)
                     .setBackupCount(MAX_BACKUPS)
                     .setMergePolicyConfig(new MergePolicyConfig().setPolicy(DiscardMergePolicy.class.getName())));
             config.addMapConfig(new MapConfig(InstanceControl.SHUTDOWNS)
@@ -51,10 +51,10 @@ class InstanceConfiguration {
         return new PasswordKey(properties.password(), properties.cluster().name());
     }
 
-    /** Claims a city; the start is refused if that fails. */
+    /** Claims a name; the start is refused if that fails. */
     @Bean
     LocalInstance localInstance(
-            HazelcastInstance hazelcast, CityClaims claims, InstantSource clusterClock, Announcements announcements) {
-        return claims.admit(city -> new LocalInstance(hazelcast, clusterClock, city, announcements::announce));
+            HazelcastInstance hazelcast, NameClaims claims, InstantSource clusterClock, Announcements announcements) {
+        return claims.admit(name -> new LocalInstance(hazelcast, clusterClock, name, announcements::announce));
     }
 }

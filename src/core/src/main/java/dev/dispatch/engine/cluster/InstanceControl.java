@@ -39,7 +39,7 @@ public final class InstanceControl {
                     : Terms.of("dispatch.cluster.minimum-instances=%d instances must stay active")
                             .formatted(minimum);
             throw new DrainRefusedException(Terms.of("Cannot drain %s: %s. Start or resume another instance first.")
-                    .formatted(instance.city(), reason));
+                    .formatted(instance.name(), reason));
         }
         if (!drained && instance.state() == Instance.State.ACTIVE) {
             release(instance.id()); // it may never begin the drain that was just requested
@@ -57,7 +57,8 @@ public final class InstanceControl {
      * are to be shut down at the same time, at most one reservation succeeds. This call waits for another instance.
      */
     public boolean reserveShutdown(UUID id) {
-        return reserve(id, 1) || instances.heirs(id).stream().anyMatch(heir -> heir.state() != Instance.State.ACTIVE);
+        return reserve(id, 1)
+                || instances.heirs(id).stream().anyMatch(successor -> successor.state() != Instance.State.ACTIVE);
     }
 
     private boolean reserve(UUID id, int remaining) {
@@ -65,7 +66,7 @@ public final class InstanceControl {
             return false; // perhaps no instance is left to hold a reservation
         }
         IMap<UUID, Boolean> reservations = hazelcast.getMap(SHUTDOWNS);
-        Set<UUID> reserved = CityClaims.RETRY.invoke(() -> {
+        Set<UUID> reserved = NameClaims.RETRY.invoke(() -> {
             reservations.set(id, true); // before the check, so that one of two simultaneous calls sees the other
             return reservations.keySet();
         });
@@ -79,7 +80,7 @@ public final class InstanceControl {
 
     /** Ends the reservation of an instance that stays active. */
     void release(UUID id) {
-        CityClaims.RETRY.invoke(() -> hazelcast.getMap(SHUTDOWNS).delete(id));
+        NameClaims.RETRY.invoke(() -> hazelcast.getMap(SHUTDOWNS).delete(id));
     }
 
     private boolean send(UUID id, InstanceEvent request) {

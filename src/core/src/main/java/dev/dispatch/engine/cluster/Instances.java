@@ -156,7 +156,7 @@ public class Instances {
 
     /** The name of an instance that is in the cluster, or was within the last minute. */
     public Optional<String> cityOf(UUID id) {
-        return status(id).map(Instance::city);
+        return status(id).map(Instance::name);
     }
 
     /** The host name of this instance, with its port unless that is the default. */
@@ -165,12 +165,12 @@ public class Instances {
     }
 
     /** The {@linkplain #host host} of the instance with this name. Returns the name itself if no member has it. */
-    public String hostOf(String city) {
+    public String hostOf(String name) {
         return cluster.getMembers().stream()
-                .filter(member -> cityOf(member.getUuid()).filter(city::equals).isPresent())
+                .filter(member -> cityOf(member.getUuid()).filter(name::equals).isPresent())
                 .findFirst()
                 .map(HostName::of)
-                .orElse(city);
+                .orElse(name);
     }
 
     public LocalInstance self() {

@@ -23,7 +23,7 @@ public class LocalInstance {
     private final HazelcastInstance hazelcast;
     private final Consumer<Instance> announcer;
     private final InstantSource clock;
-    private volatile String city;
+    private volatile String name;
     private final InetAddress address;
 
     private Supplier<String> url = () -> "";
@@ -34,20 +34,20 @@ public class LocalInstance {
     private boolean mayRename = true;
     private long lossAt;
 
-    LocalInstance(HazelcastInstance hazelcast, InstantSource clock, String city, Consumer<Instance> announcer) {
+    LocalInstance(HazelcastInstance hazelcast, InstantSource clock, String name, Consumer<Instance> announcer) {
         this.hazelcast = hazelcast;
         this.announcer = announcer;
         this.clock = clock;
-        this.city = city;
+        this.name = name;
         this.address =
                 hazelcast.getCluster().getLocalMember().getSocketAddress().getAddress();
     }
 
     /**
-     * Lets the program around the engine tell the others more; to be called before the start.
+     * Lets a center add its own data to the status of this instance. Must be called before the start.
      *
-     * @param url where people find this instance
-     * @param figures makes the status to announce, of a registered Compact type
+     * @param url the address of the console of this instance
+     * @param figures turns the plain status into the one to announce, which must have a registered Compact type
      */
     public synchronized void extend(Supplier<String> url, UnaryOperator<Instance> figures) {
         this.url = url;
@@ -61,7 +61,7 @@ public class LocalInstance {
     }
 
     public String city() {
-        return city;
+        return name;
     }
 
     synchronized boolean mayRename() {
@@ -69,8 +69,8 @@ public class LocalInstance {
     }
 
     synchronized void rename(String free) {
-        log.info("{} is taken by another instance; this one is now {}", city, free);
-        city = free;
+        log.info("{} is taken by another instance; this one is now {}", name, free);
+        name = free;
         announceAgain();
     }
 
@@ -88,7 +88,7 @@ public class LocalInstance {
         }
     }
 
-    /** Empty if it has none. */
+    /** The address of the console of this instance; empty if there is none. */
     synchronized String url() {
         return url.get();
     }
@@ -138,7 +138,10 @@ public class LocalInstance {
         send();
     }
 
-    /** For an instance that has joined or rejoined; a no-op before the first {@link #announce}. */
+    /**
+     * Repeats the status, because another instance has joined or rejoined. Does nothing before the first {@link
+     * #announce}.
+     */
     synchronized void announceAgain() {
         if (hasArrived) {
             send();
@@ -157,6 +160,6 @@ public class LocalInstance {
     private void send() {
         isRepeated = false;
         announcer.accept(figures.apply(new Instance.Plain(
-                id(), city, state, true, clock.instant(), Runtime.getRuntime().maxMemory())));
+                id(), name, state, true, clock.instant(), Runtime.getRuntime().maxMemory())));
     }
 }

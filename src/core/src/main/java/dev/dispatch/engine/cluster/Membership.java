@@ -41,17 +41,17 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
 
     private final HazelcastInstance hazelcast;
     private final Instances instances;
-    private final CityClaims claims;
+    private final NameClaims claims;
     private final AloneCheck alone;
     private final Drain drain;
     private final int backups;
-    private final long patience;
+    private final long maxChecksWithoutAddress;
     private final boolean choosesAddress;
     private final boolean hasMemberList;
     private final ApplicationEventPublisher events;
     // Event listeners may wait for other instances, which Hazelcast's event threads must not do
     private final ThreadPoolTaskScheduler listeners;
-    // Apart from them, because a check may wait for the lookup of names
+    // Checks have their own thread, because they may wait for DNS
     private final ThreadPoolTaskScheduler checks;
     private volatile boolean running;
     private boolean hadOthers;
@@ -60,7 +60,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     Membership(
             HazelcastInstance hazelcast,
             Instances instances,
-            CityClaims claims,
+            NameClaims claims,
             AloneCheck alone,
             Drain drain,
             DispatchProperties properties,
@@ -72,7 +72,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         this.alone = alone;
         this.drain = drain;
         this.backups = properties.cluster().backups();
-        this.patience = properties.cluster().failureDetection().dividedBy(CHECK_INTERVAL);
+        this.maxChecksWithoutAddress = properties.cluster().failureDetection().dividedBy(CHECK_INTERVAL);
         this.choosesAddress = ListenAddress.bindAddress(properties).isAnyLocalAddress();
         this.hasMemberList = MemberReset.isEnabled(hazelcast.getConfig());
         this.events = events;
@@ -93,7 +93,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     public void start() {
         ProcessShutdown.requireNone();
         CompactType.announce(hazelcast);
-        // only now: until the loop has started, turns of workers here would be late
+        // The loops have started by now, so the turns of arriving rosters are not late
         drain.join();
         running = true;
         LocalInstance self = instances.self();
@@ -163,8 +163,8 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
             instances
                     .status(event.getMember().getUuid())
                     .map(status -> status.state() == Instance.State.LEAVING
-                            ? new InstanceEvent.Left(status.city())
-                            : new InstanceEvent.Lost(status.city()))
+                            ? new InstanceEvent.Left(status.name())
+                            : new InstanceEvent.Lost(status.name()))
                     .ifPresent(this::publish);
         }
     }
@@ -185,7 +185,10 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         }
     }
 
-    /** The two halves may have started apart, with different settings or the same city. */
+    /**
+     * Renews the claim to the name. The two sides may have started separately, with different settings or the same
+     * name.
+     */
     void rejoin(LocalInstance self) {
         try {
             claims.renew(self);
@@ -215,8 +218,9 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     }
 
     /**
-     * Ends the process if its address is gone and a new start would get another one: a member cannot change its address. Waits until other
-     * instances have taken over its workers, because the address may come back; without others, the workers live only here.
+     * Ends this instance if its IP address is gone and a restart would get another one, because a member cannot change
+     * its address. It first waits for the time of the failure detection, as the address may come back. An instance
+     * that was alone never ends, because it has the only copy of the workers.
      */
     private void checkAddress(LocalInstance self) {
         if (self.hasAddress()) {
@@ -228,7 +232,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
         if (checksWithoutAddress == 1) {
             log.warn("{} lost its address {}; it is not ready until the address is back", self.city(), self.address());
         }
-        if (checksWithoutAddress > patience && choosesAddress && hadOthers) {
+        if (checksWithoutAddress > maxChecksWithoutAddress && choosesAddress && hadOthers) {
             boolean isIpv6 =
                     hazelcast.getCluster().getLocalMember().getAddress().isIPv6();
             MemberConfig.addressTowards(

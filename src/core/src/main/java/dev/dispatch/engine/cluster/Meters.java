@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 public interface Meters {
     Meters NONE = new Meters() {};
 
-    /** Returns what increments the counter. */
+    /** Registers a counter, and returns a function that increments it. */
     default Runnable counter(String name, String description, String... tags) {
         return () -> {};
     }
 
-    /** Returns what records a duration in nanoseconds. */
+    /** Registers a timer, and returns a function that records a duration in nanoseconds. */
     default LongConsumer timer(String name, String description, String... tags) {
         return nanos -> {};
     }

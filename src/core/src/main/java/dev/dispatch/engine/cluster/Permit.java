@@ -1,12 +1,13 @@
 package dev.dispatch.engine.cluster;
 
 /**
- * What the {@link Gate} says at one moment: whether this instance may take turns and acknowledge calls.
+ * Says whether this instance is on the side of the cluster that may act. It is one of the conditions of the {@link
+ * InstanceGate}.
  *
- * @param epoch of the member list, which each save checks; 0 without a list, and unless the permit is granted
- * @param since the epoch in which the gate last opened. It rises with each loss of a listed instance, but not with a join. This instance uses
- *     only rosters that were compared with the store in this epoch or a later one
- * @param reason why the permit is not granted, and the remedy; else empty
+ * @param epoch the epoch of the member list, which each save checks; 0 without a list, or if the permit is not granted
+ * @param since the epoch since which the permit has been granted. It rises with each loss of a listed instance, but
+ *     not with a join. This instance uses only rosters that were compared with the store in this epoch or a later one
+ * @param reason why the permit is not granted, and the remedy; empty if it is granted
  */
 public record Permit(State state, long epoch, long since, String reason) {
 

@@ -1,4 +1,7 @@
-/** The instances of the cluster: their names and states, joining, leaving and draining. */
+/**
+ * The instances of the cluster: their names and states, how they join, drain and leave, and the gate that decides
+ * whether this instance may act.
+ */
 @NullMarked
 package dev.dispatch.engine.cluster;
 

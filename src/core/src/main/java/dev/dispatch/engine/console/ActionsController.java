@@ -31,14 +31,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** The API by which people change workers. Each change is logged. */
-record ActionsController(Kinds kinds) {
+record ActionsController(KindLookup kinds) {
     private static final int MAX_BODY_BYTES = 512 * 1_024;
     private static final int LOGGED_NAMES = 20;
     private static final Set<String> CRITERIA = Set.of("search", "status", "cause");
-    private static final Map<String, String> PAST =
+    private static final Map<String, String> PAST_TENSE =
             Map.of("run", "ran", "pause", "paused", "resume", "resumed", "terminate", "terminated");
 
-    /** A retry may fail between the reading of a worker and its change. */
+    /** An edit is retried, because a failed attempt of a turn can change the worker between the read and the write. */
     private static final int EDIT_ATTEMPTS = 3;
 
     record Outcome(
@@ -47,9 +47,9 @@ record ActionsController(Kinds kinds) {
 
     ServerResponse terminate(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
-        String name = Objects.requireNonNull(Kinds.withName(request).get("name"));
+        String name = Objects.requireNonNull(KindLookup.withName(request).get("name"));
         if (change(request, kind, "terminate", WorkerSelection.named(List.of(WorkerName.withSpaces(name)))) == 0) {
-            throw Kinds.noWorker(name);
+            throw KindLookup.noWorker(name);
         }
         return ServerResponse.noContent().build();
     }
@@ -64,7 +64,7 @@ record ActionsController(Kinds kinds) {
                 "terminated", change(request, kinds.of(request), "terminate", WorkerSelection.matching(search))));
     }
 
-    ServerResponse steer(ServerRequest request) throws IOException {
+    ServerResponse applyAction(ServerRequest request) throws IOException {
         Http.parameters(request);
         KindClient<?> kind = kinds.of(request);
         WorkerSelection selection = selection(body(request, MAX_BODY_BYTES));
@@ -80,7 +80,7 @@ record ActionsController(Kinds kinds) {
     /** The paused workers with the names or the search of a selection. A selection has only one filter, so its own is dropped. */
     private static WorkerSelection paused(WorkerSelection selection) {
         return new WorkerSelection(
-                selection.names(), selection.search(), selection.enlistedUntil(), Kinds.filter("paused", null));
+                selection.names(), selection.search(), selection.enlistedUntil(), KindLookup.filter("paused", null));
     }
 
     private static int change(ServerRequest request, KindClient<?> kind, String action, WorkerSelection selection) {
@@ -98,12 +98,13 @@ record ActionsController(Kinds kinds) {
                                             part,
                                             WorkerRoster.Steering.valueOf(action.toUpperCase(Locale.ROOT)),
                                             now));
-            Audit.log(request, "%s %d of %s".formatted(PAST.get(action), changed, subject));
+            AuditLog.log(request, "%s %d of %s".formatted(PAST_TENSE.get(action), changed, subject));
             return changed;
         } catch (WorkersUnavailableException e) {
-            Audit.log(
+            AuditLog.log(
                     request,
-                    "may have %s some of %s".formatted(action.equals("run") ? action : PAST.get(action), subject));
+                    "may have %s some of %s"
+                            .formatted(action.equals("run") ? action : PAST_TENSE.get(action), subject));
             throw e;
         }
     }
@@ -119,7 +120,7 @@ record ActionsController(Kinds kinds) {
         }
         return "all"
                 + (filter == null ? "" : " " + filter.condition().name().toLowerCase(Locale.ROOT))
-                + (filter == null || filter.cause() == 0 ? "" : " with the cause " + Kinds.id(filter.cause()))
+                + (filter == null || filter.cause() == 0 ? "" : " with the cause " + KindLookup.id(filter.cause()))
                 + (search.isEmpty() ? "" : " matching '" + search + "'");
     }
 
@@ -133,7 +134,7 @@ record ActionsController(Kinds kinds) {
                     "This instance has no Worker bean %s, so it cannot check a state. Edit it at an instance that has the bean"
                             .formatted(kind.kind().name()));
         }
-        // Indented, and escaped as a string
+        // The body can be larger than the state, because the state is indented, and escaped as a string
         JsonNode body = body(
                 request,
                 MAX_BODY_BYTES + 4 * Math.min(kind.kind().settings().maxState().toBytes(), 1 << 26));
@@ -147,7 +148,7 @@ record ActionsController(Kinds kinds) {
         for (int attempt = 0; attempt < EDIT_ATTEMPTS; attempt++) {
             WorkerSnapshot worker = kind.rosters().lookUp(name).worker();
             if (worker == null) {
-                throw Kinds.noWorker(name);
+                throw KindLookup.noWorker(name);
             }
             if (!WorkerDetails.revision(worker).equals(body.get("revision").stringValue())) {
                 throw new ResponseStatusException(
@@ -167,11 +168,11 @@ record ActionsController(Kinds kinds) {
         try {
             boolean isMade = kind.edit(worker, state.getBytes(StandardCharsets.UTF_8)) == WorkerRoster.Update.MADE;
             if (isMade) {
-                Audit.log(request, change);
+                AuditLog.log(request, change);
             }
             return isMade;
         } catch (WorkersUnavailableException e) {
-            Audit.log(request, "may have " + change);
+            AuditLog.log(request, "may have " + change);
             throw e;
         }
     }
@@ -205,7 +206,7 @@ record ActionsController(Kinds kinds) {
                     .toList());
         }
         String search = PageRequest.search(body.path("search").stringValue(""));
-        WorkerQuery.Filter filter = Kinds.filter(
+        WorkerQuery.Filter filter = KindLookup.filter(
                 body.path("status").stringValue(null), body.path("cause").stringValue(null));
         boolean hasCriteria = CRITERIA.containsAll(body.propertyNames())
                 && body.valueStream().allMatch(JsonNode::isString)

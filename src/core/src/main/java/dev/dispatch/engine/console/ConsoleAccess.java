@@ -59,7 +59,10 @@ public record ConsoleAccess(String role, boolean local, boolean forwardsHeaders)
                 && isLocalPage(request.getHeader("Origin"));
     }
 
-    /** A browser names the address at which its user sees the page, which a proxy does not rewrite. Not so the referrer, which may be a link. */
+    /**
+     * Checks the {@code Origin} header, which names the address that the user sees, and which proxies do not rewrite.
+     * The referrer would not do, because it may be any page that links here.
+     */
     private static boolean isLocalPage(@Nullable String url) {
         return url == null || url.matches("https?://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?(/.*)?");
     }

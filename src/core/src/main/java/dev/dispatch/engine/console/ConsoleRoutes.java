@@ -44,7 +44,7 @@ public record ConsoleRoutes(
         String root,
         ConsoleAccess access,
         @Nullable String traceUrl,
-        Kinds kinds,
+        KindLookup kinds,
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         Supplier<Overview> overview) {
@@ -53,22 +53,24 @@ public record ConsoleRoutes(
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     public RouterFunction<ServerResponse> routes() {
-        KindsController surveys = new KindsController(kinds);
+        KindsController kindsApi = new KindsController(kinds);
         WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
         ActionsController actions = new ActionsController(kinds);
-        InstancesController members = new InstancesController(instances, overview);
+        InstancesController instancesApi = new InstancesController(instances, overview);
         String api = root + "/api/workers";
 
         String kind = api + "/{kind}";
         return RouterFunctions.route()
                 .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
                 .GET(root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
-                .GET(root + "/api/instances", members::list)
-                .GET(root + "/api/centers", members::listAsCenters)
-                .POST(root + "/api/{collection:instances|centers}/{id}/{action:drain|resume}", members::drainOrResume)
-                .GET(root + "/api/kinds/{kind}", surveys::find)
+                .GET(root + "/api/instances", instancesApi::list)
+                .GET(root + "/api/centers", instancesApi::listAsCenters)
+                .POST(
+                        root + "/api/{collection:instances|centers}/{id}/{action:drain|resume}",
+                        instancesApi::drainOrResume)
+                .GET(root + "/api/kinds/{kind}", kindsApi::find)
                 .GET(root + "/api/outbox", new OutboxController(store)::list)
-                .GET(api, surveys::list)
+                .GET(api, kindsApi::list)
                 .GET(kind, workers::list)
                 .DELETE(kind, actions::terminateAll)
                 .GET(kind + "/{name}", workers::find)
@@ -76,7 +78,7 @@ public record ConsoleRoutes(
                 // ?name= is for names that cannot be path segments, such as .. or a/b
                 .GET(kind + "/", workers::find)
                 .DELETE(kind + "/", actions::terminate)
-                .POST(kind + "/{action:run|pause|resume|terminate}", actions::steer)
+                .POST(kind + "/{action:run|pause|resume|terminate}", actions::applyAction)
                 .POST(kind + "/edit", actions::edit)
                 .route(path(root + "/api/**"), Http::noRoute)
                 .filter(this::guard)

@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the finished and terminated workers of a kind. The store has all that the kind keeps. Rosters have the latest, also unsaved ones. */
+/**
+ * Finds the finished and terminated workers of a kind. The store has them for as long as {@code keep-ended} says. The
+ * rosters have only the latest ones, including those that are not saved yet.
+ */
 record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
     private static final Comparator<WorkerSnapshot> LATEST_FIRST =
             Comparator.comparingLong(WorkerSnapshot::endedAt).reversed().thenComparing(WorkerSnapshot::name);

@@ -45,7 +45,7 @@ record InstancesController(Supplier<Instances> instances, Supplier<Overview> ove
                 .orElseThrow(() -> new ResponseStatusException(NOT_FOUND, "There is no instance " + id));
         boolean drains = request.pathVariable("action").equals("drain");
         instances.get().control().setDrained(instance, drains);
-        Audit.log(request, (drains ? "drained " : "resumed ") + instance.city());
+        AuditLog.log(request, (drains ? "drained " : "resumed ") + instance.name());
         return ServerResponse.accepted().build();
     }
 }

@@ -15,7 +15,7 @@ import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /** The API of the kinds: their counts, their last hour, and the causes of their failures. */
-record KindsController(Kinds kinds) {
+record KindsController(KindLookup kinds) {
     /**
      * A kind with its counts.
      *
@@ -38,7 +38,7 @@ record KindsController(Kinds kinds) {
         record Cause(String cause, long workers, String message, String worker, Instant since, Instant lastAt) {
             Cause(FailureGroup group) {
                 this(
-                        Kinds.id(group.cause()),
+                        KindLookup.id(group.cause()),
                         group.workers(),
                         group.message(),
                         group.worker(),

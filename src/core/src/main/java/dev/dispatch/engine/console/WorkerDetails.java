@@ -81,9 +81,9 @@ record WorkerDetails(
                         .toList());
     }
 
-    /** Not {@link WorkerEntry#revision}, which each failed attempt changes. */
+    /** A hash of the state. {@link WorkerEntry#revision} would not do, because each failed attempt changes it. */
     static String revision(WorkerSnapshot worker) {
-        return Kinds.id(worker.enlistedAt()
+        return KindLookup.id(worker.enlistedAt()
                 ^ UUID.nameUUIDFromBytes(WorkerEntry.of(worker).state()).getLeastSignificantBits());
     }
 }

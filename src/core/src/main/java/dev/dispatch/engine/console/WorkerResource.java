@@ -64,7 +64,8 @@ record WorkerResource(
                 hasOutcome ? new Outcome(!entry.isFailing(), entry.tookMillis()) : null,
                 failure == null
                         ? null
-                        : new Failure(Instant.ofEpochMilli(failure.at()), failure.message(), Kinds.id(failure.cause())),
+                        : new Failure(
+                                Instant.ofEpochMilli(failure.at()), failure.message(), KindLookup.id(failure.cause())),
                 host,
                 worker.turns(),
                 worker.lives() ? null : new End(Instant.ofEpochMilli(worker.endedAt()), how));

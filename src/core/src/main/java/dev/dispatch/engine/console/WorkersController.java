@@ -27,7 +27,7 @@ import org.springframework.web.servlet.function.ServerResponse;
  * @param traceUrl see {@link ConsoleRoutes}
  */
 record WorkersController(
-        Kinds kinds,
+        KindLookup kinds,
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         @Nullable String traceUrl) {
@@ -46,7 +46,7 @@ record WorkersController(
             Roster.Slice ended = new EndedWorkers(kind, store.get()).page(page);
             return json(page, ended.workers().stream().map(WorkerResource::ofEnded), ended.matching());
         }
-        WorkerPage living = kind.page(page, Kinds.filter(parameters.get("status"), parameters.get("cause")));
+        WorkerPage living = kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause")));
         return json(page, living.content().stream().map(this::resource), living.totalElements());
     }
 
@@ -56,17 +56,20 @@ record WorkersController(
                 new PageResource(workers.toList(), new PageResource.Page(page.size(), page.page(), total, pages)));
     }
 
-    /** Finds an ended worker only on request, since scripts take 404 for its end. */
+    /**
+     * Finds a worker. An ended worker is found only with {@code ended=true}, because scripts rely on a 404 to detect
+     * the end.
+     */
     ServerResponse find(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
-        Map<String, String> parameters = Kinds.withName(request, "ended");
+        Map<String, String> parameters = KindLookup.withName(request, "ended");
         String ended = parameters.getOrDefault("ended", "false");
         Assert.isTrue(ended.matches("true|false"), "ended must be true or false, not '" + ended + "'");
         String given = Objects.requireNonNull(parameters.get("name"));
         String name = WorkerName.withSpaces(given);
         WorkerSnapshot worker = Optional.ofNullable(kind.rosters().lookUp(name).worker())
                 .or(() -> ended.equals("true") ? new EndedWorkers(kind, store.get()).find(name) : Optional.empty())
-                .orElseThrow(() -> Kinds.noWorker(given));
+                .orElseThrow(() -> KindLookup.noWorker(given));
         WorkerResource summary =
                 worker.lives() ? resource(kind.rosters().locate(worker)) : WorkerResource.ofEnded(worker);
         return Http.json(WorkerDetails.of(summary, worker, kind, traceUrl));
@@ -74,6 +77,6 @@ record WorkersController(
 
     private WorkerResource resource(LocatedWorker located) {
         return WorkerResource.of(
-                located.worker(), located.center(), instances.get().hostOf(located.center()));
+                located.worker(), located.instance(), instances.get().hostOf(located.instance()));
     }
 }

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells where the instances of an application run, and how they are. Sends nothing until it is read, and never uses the database. The
- * components of its public records are the fields of the API. Thread-safe.
+ * Collects the state of all instances for the console and for health. It sends requests only when it is read, and
+ * never uses the database. The components of its public records are the fields of the API. Thread-safe.
  */
 public final class Overview {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -197,7 +197,7 @@ public final class Overview {
                 .count();
         return new ClusterInstance(
                 instance.id(),
-                instance.city(),
+                instance.name(),
                 instance.state(),
                 instance.self(),
                 HostName.of(member),

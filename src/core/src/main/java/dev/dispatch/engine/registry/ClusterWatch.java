@@ -18,16 +18,22 @@ import org.springframework.util.ErrorHandler;
 
 /** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
 public final class ClusterWatch {
-    /** Events announce members, permits and moves of rosters. Only the poll notices a freeze or a step of the clock. */
+    /**
+     * The pause between two polls. Only a poll notices a freeze or a step of the clock; all other changes also send an
+     * event.
+     */
     private static final long PAUSE_MILLIS = 500;
 
-    /** A pause adds to the length of a freeze, so it must be short beside the time that detects a failure. */
+    /**
+     * The pause counts towards the measured length of a freeze, so it must be much shorter than the failure detection
+     * time.
+     */
     private static final int POLLS_PER_DETECTION = 16;
 
-    /** One change announces more, as rosters move one after the other. */
-    private static final long ALERT_PAUSE_MILLIS = 10;
+    /** The pause after a change. More changes are likely then, because rosters migrate one after the other. */
+    private static final long FAST_PAUSE_MILLIS = 10;
 
-    private static final long ALERT_MILLIS = 2_000;
+    private static final long FAST_POLLING_MILLIS = 2_000;
 
     /** A loop sleeps by {@link System#nanoTime}, so it misses a step of the wall clock. */
     private static final long CLOCK_STEP_MILLIS = 100;
@@ -70,41 +76,41 @@ public final class ClusterWatch {
     }
 
     private void listen(HazelcastInstance member, Runnable wake) {
-        Runnable alert = () -> {
+        Runnable onChange = () -> {
             changedAt = millis();
             wake.run();
         };
-        client.instances().gate().subscribe(alert);
+        client.instances().gate().subscribe(onChange);
         member.getCluster().addMembershipListener(new MembershipListener() {
             @Override
             public void memberAdded(MembershipEvent event) {
-                alert.run();
+                onChange.run();
             }
 
             @Override
             public void memberRemoved(MembershipEvent event) {
-                alert.run();
+                onChange.run();
             }
         });
         member.getPartitionService().addMigrationListener(new MigrationListener() {
             @Override
             public void migrationStarted(MigrationState state) {
-                alert.run();
+                onChange.run();
             }
 
             @Override
             public void migrationFinished(MigrationState state) {
-                alert.run();
+                onChange.run();
             }
 
             @Override
             public void replicaMigrationCompleted(ReplicaMigrationEvent event) {
-                alert.run();
+                onChange.run();
             }
 
             @Override
             public void replicaMigrationFailed(ReplicaMigrationEvent event) {
-                alert.run();
+                onChange.run();
             }
         });
     }
@@ -156,8 +162,8 @@ public final class ClusterWatch {
             changedAt = now;
         }
         long detection = client.properties().cluster().failureDetection().toMillis();
-        return now - changedAt < ALERT_MILLIS
-                ? ALERT_PAUSE_MILLIS
+        return now - changedAt < FAST_POLLING_MILLIS
+                ? FAST_PAUSE_MILLIS
                 : Math.min(PAUSE_MILLIS, detection / POLLS_PER_DETECTION);
     }
 }

@@ -14,9 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Refuses states that would not fit into the heaps of an application's instances. All kinds share one budget. Thread-safe.
+ * Refuses states that would not fit into the heaps of an application's instances. All kinds share one budget.
+ * Thread-safe.
  *
- * <p>To measure, it scans all rosters. So it then grants a small part of the free memory without asking again.
+ * <p>A measurement scans all rosters. So after each one, the budget grants a small part of the free memory without
+ * measuring again.
  */
 public final class HeapBudget {
     /** The part of the free memory that this instance grants after a measurement; other instances do the same meanwhile. */
@@ -47,7 +49,10 @@ public final class HeapBudget {
         return new HeapBudget(() -> Math.max(least, capacity.bytes()), () -> used(kinds), System::nanoTime);
     }
 
-    /** Leaves out kinds that do not answer at once: the change that follows reports that trouble. */
+    /**
+     * The bytes that all workers use. A kind that does not answer counts as empty, because the change itself will
+     * report that failure.
+     */
     private static long used(Collection<RosterClient> kinds) {
         List<CompletableFuture<Map<Integer, WorkerRoster.Count>>> counts = kinds.stream()
                 .map(client -> client.rosters()

@@ -10,7 +10,10 @@ import java.util.LongSummaryStatistics;
  * heap is the limit.
  */
 public class HeapCapacity {
-    /** An instance without workers, 33 MB measured, and what a large batch or a migration allocates at once. */
+    /**
+     * The heap of an instance without workers (33 MB measured), plus what a large batch or a migration allocates at
+     * once.
+     */
     private static final long RESERVED = 48L << 20;
 
     /** The part of the heap that can hold long-lived objects; the rest is the young generation. */

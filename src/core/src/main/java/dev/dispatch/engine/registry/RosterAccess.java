@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The rosters of a kind, for callers that wait: those of the cluster, or that of a unit test. */
+/** Blocking access to the rosters of one kind, either in the cluster or in a unit test. */
 public interface RosterAccess {
     int PAGE_SIZE = 1_000;
 
@@ -70,8 +70,9 @@ public interface RosterAccess {
     }
 
     /**
-     * The part of a selection for each roster. Members can run on JDKs that know different letters besides ASCII: the owners search for
-     * these, so that their backups change the same workers.
+     * Splits a selection into one part for each roster. A search with letters beyond ASCII is first resolved to names
+     * at the owners. Members may run JDKs with different Unicode versions, so a backup could otherwise match other
+     * workers than its owner.
      */
     default Map<Integer, WorkerSelection> resolve(WorkerSelection selection) {
         Map<Integer, WorkerSelection> parts = byKey(selection);

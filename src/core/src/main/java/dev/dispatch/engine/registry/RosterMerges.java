@@ -22,15 +22,16 @@ import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.util.ErrorHandler;
 
 /**
- * Merges the rosters of this instance, and then what depends on them, into the cluster that it rejoins after a split, until their owners
- * and backups acknowledge it. Merging twice changes nothing.
+ * Merges the rosters of this instance into the cluster that it rejoins after a split, and then the data that depends
+ * on them. Each merge is idempotent, and is retried until the owner and the backups acknowledge it.
  *
- * <p>Hazelcast merges them once as well. What fails then, such as when the link breaks again, is gone: terminated workers would be back,
- * and acknowledged ones lost.
+ * <p>Hazelcast also merges the rosters, but tries only once. If the link broke again, terminated workers would return,
+ * and acknowledged workers would be lost.
  *
- * <p>Until all are merged, {@link RosterClient} acknowledges no changes here. The copies would miss them before the instance has rejoined.
- * Afterwards they could hit an older worker of the same name, which the other side still has. If several instances rejoin together, an instance may
- * acknowledge a change to a roster that its owner has copied milliseconds before; only Hazelcast merges that change.
+ * <p>The gate stays closed until all data is merged. A change before the rejoin would be missing in the copies. A
+ * change after it could hit an older worker of the same name, which the other side still has. One gap remains if
+ * several instances rejoin together: one of them may acknowledge a change to a roster that another has just copied.
+ * Only Hazelcast merges that change.
  */
 public class RosterMerges implements InstanceGate.MergeProgress, LifecycleListener, AutoCloseable {
     private static final int RETRY_SECONDS = 1;
@@ -54,7 +55,7 @@ public class RosterMerges implements InstanceGate.MergeProgress, LifecycleListen
         this.failures = failures.of("merge");
     }
 
-    /** Merges the rosters whenever this member rejoins a cluster. */
+    /** Merges the rosters whenever this member rejoins a cluster, and closes the gate meanwhile. */
     public RosterMerges listenTo(HazelcastInstance member) {
         rosters.gate().closeDuring(this);
         member.getLifecycleService().addLifecycleListener(this);

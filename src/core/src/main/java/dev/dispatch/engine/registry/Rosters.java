@@ -95,7 +95,7 @@ public class Rosters {
         return isServed ? local() : Set.of();
     }
 
-    /** With false, the loops of this instance leave these rosters alone. The rosters stay in memory. */
+    /** Sets whether the loops of this instance work on these rosters. The rosters stay in memory either way. */
     public void setServed(boolean served) {
         isServed = served;
     }
@@ -237,12 +237,12 @@ public class Rosters {
     /** Says where a worker lives, as far as this instance knows. A local read. */
     public LocatedWorker locate(WorkerSnapshot worker) {
         UUID member = ownerId(key(worker.name()));
-        return new LocatedWorker(worker, member, city(member));
+        return new LocatedWorker(worker, member, nameOf(member));
     }
 
-    /** The city where the workers of a roster live. A local read. */
+    /** The name of the instance where the workers of a roster live. A local read. */
     public String cityOf(int key) {
-        return city(ownerId(key));
+        return nameOf(ownerId(key));
     }
 
     public String ownCity() {
@@ -253,7 +253,7 @@ public class Rosters {
         return owner(key).map(Member::getUuid).orElseGet(() -> instances.self().id());
     }
 
-    private String city(UUID member) {
+    private String nameOf(UUID member) {
         return instances.cityOf(member).orElse("unknown");
     }
 }

@@ -81,13 +81,13 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
         return new WorkerPage(part.workers(), number, size, part.matching());
     }
 
-    /** Sorts by city, and by name within a city. */
+    /** Sorts by instance, and by name within an instance. */
     private Part partByCenter(WorkerQuery query, long offset, int size) {
         Comparator<String> order = query.descending() ? Comparator.reverseOrder() : Comparator.naturalOrder();
         Map<String, Map<Integer, Slice>> slicesByCity = new TreeMap<>(order);
         client.query(rosters.all(), new RosterQuery.SelectWorkers(query, 0))
                 .forEach((key, slice) -> slicesByCity
-                        .computeIfAbsent(rosters.cityOf(key), city -> new HashMap<>())
+                        .computeIfAbsent(rosters.cityOf(key), instance -> new HashMap<>())
                         .put(key, slice));
         List<LocatedWorker> workers = new ArrayList<>();
         long before = 0;

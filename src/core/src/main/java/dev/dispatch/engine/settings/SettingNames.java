@@ -18,7 +18,7 @@ public final class SettingNames {
         return ConfigurationPropertyName.adapt(WORKERS + "." + kind, '.');
     }
 
-    /** The settings in a record and in the records that it declares, such as {@code cluster.minimum-centers}. */
+    /** The settings in a record and in the records that it declares, such as {@code cluster.minimum-instances}. */
     public static List<String> of(Class<?> settings) {
         return Stream.of(settings.getRecordComponents())
                 .flatMap(SettingNames::of)

@@ -4,8 +4,9 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 
 /**
- * The words of the engine's messages. They say "instance", and name settings by their properties. A program with other words registers an
- * implementation as a service.
+ * Translates the engine's messages for a center. The messages say "instance" and name properties, while users of a
+ * center know centers and environment variables. The translation is loaded by {@link ServiceLoader}. Without one,
+ * messages stay as they are.
  */
 public abstract class Terms {
     private static final class Loaded {

@@ -38,7 +38,7 @@ public final class ManualClock {
         return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(Roster.NEVER);
     }
 
-    /** Returns what takes the time and all workers back to where they are now. */
+    /** Returns an action that resets the time and all workers to their present state. */
     public Runnable savepoint() {
         long then = now;
         List<Runnable> savepoints =

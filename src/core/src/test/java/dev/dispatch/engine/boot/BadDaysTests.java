@@ -142,7 +142,7 @@ class BadDaysTests {
                 return jobs.find("quick " + i)
                         .orElseThrow()
                         .instance()
-                        .equals(cluster.all().get(1).city());
+                        .equals(cluster.all().get(1).name());
             }));
             await().during(Duration.ofSeconds(2)).until(() -> cluster.self().state() == Instance.State.DRAINING);
         } finally {

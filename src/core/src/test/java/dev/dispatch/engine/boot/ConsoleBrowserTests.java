@@ -12,6 +12,9 @@ import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpHeaders;
 
 /** The console of an application's workers in a real browser, behind the application's login. */
 @Tag("cluster")
@@ -363,17 +367,17 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void policyAllowsOnlyTheFilesOfTheConsole() {
-        try (Browser browser = open("")) {
-            Object headers = browser.run("""
-                    return fetch(location).then(({ headers }) =>
-                      `${headers.get("Content-Security-Policy")} ${headers.get("X-Content-Type-Options")}`);""");
+    void policyAllowsOnlyTheFilesOfTheConsole() throws IOException {
+        URLConnection page = URI.create("http://127.0.0.1:" + DeviceApplication.port(application) + CONSOLE)
+                .toURL()
+                .openConnection();
+        page.setRequestProperty("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("user", "secret", null));
+        page.getInputStream().close();
 
-            assertThat(headers)
-                    .asString()
-                    .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'self'", "nosniff")
-                    .doesNotContain("unsafe");
-        }
+        assertThat(String.join(", ", page.getHeaderFields().getOrDefault("Content-Security-Policy", List.of())))
+                .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'self'")
+                .doesNotContain("unsafe");
+        assertThat(page.getHeaderField("X-Content-Type-Options")).isEqualTo("nosniff");
     }
 
     private static void replaceInDraft(Browser browser, String before, String after) {

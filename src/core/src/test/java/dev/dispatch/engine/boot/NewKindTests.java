@@ -176,47 +176,36 @@ class NewKindTests {
     }
 
     @Test
-    void kindIsServedDuringARollbackAndAgainInTheNextDeploy() {
+    void kindIsServedDuringARollbackAndReturnsWithTheChangesOfAnotherApplication() {
         ConfigurableApplicationContext first = startNew(mails -> {}, STORE, STORED);
         ConfigurableApplicationContext old = startOld(STORE, STORED);
-
-        mails(first).enlist(MAILS);
         awaitShare(first);
-        assertThat(mails(first).terminate("mail0")).isTrue();
-
+        mails(first).enlist(MAILS);
+        List<String> waiting = awaitShare(first);
+        assertThat(mails(first).terminate(waiting.get(0))).isTrue();
         Rosters atOld = mailRosters(old);
+
         first.close();
-        await().until(() -> atOld.own().isEmpty());
+        await().until(() -> !atOld.isServed() && atOld.own().isEmpty());
         await().untilAsserted(() -> assertThat(api(old).get().uri(API + "workers"))
                 .hasStatusOk()
                 .bodyText()
                 .doesNotContain("mails"));
         assertThat(living()).hasSize(39);
 
-        startNew(mails -> MAILS.keySet().forEach(mails::terminate), STORE, STORED);
-        assertThat(living()).isEmpty();
-    }
-
-    @Test
-    void kindThatReturnsHasTheChangesThatAnotherApplicationMadeMeanwhile() {
-        ConfigurableApplicationContext old = startOld(STORE, STORED);
-        ConfigurableApplicationContext first = startNew(mails -> mails.enlist(MAILS), STORE, STORED);
-        List<String> waiting = awaitShare(first);
-        Rosters atOld = mailRosters(old);
-        first.close();
-        await().until(() -> !atOld.isServed());
-
         try (ConfigurableApplicationContext other = startOtherApplication()) {
-            await().untilAsserted(() -> assertThat(sent).hasSize(40));
-            assertThat(mails(other).terminate(waiting.get(0))).isTrue();
+            await().untilAsserted(() -> assertThat(sent).hasSize(39));
+            assertThat(mails(other).terminate(waiting.get(1))).isTrue();
             mails(other).enlist(Map.of("late", "draft"));
         }
 
-        Workers<String> mails = mails(startNew(unused -> {}, STORE, STORED));
+        List<String> terminatedByRunner = waiting.subList(2, 10);
+        Workers<String> mails = mails(startNew(again -> terminatedByRunner.forEach(again::terminate), STORE, STORED));
+        assertThat(living()).hasSize(31).doesNotContainAnyElementsOf(terminatedByRunner);
         old.close();
-        assertThat(mails.stream().map(Status::name)).contains("late").doesNotContain(waiting.get(0));
+        assertThat(mails.stream().map(Status::name)).contains("late").doesNotContain(waiting.get(1));
         await().until(() -> mails.stream().allMatch(mail -> mail.state().equals("sent draft")));
-        assertThat(sent).hasSize(41).doesNotHaveDuplicates();
+        assertThat(sent).hasSize(40).doesNotHaveDuplicates();
     }
 
     @Test
@@ -302,7 +291,8 @@ class NewKindTests {
 
     private static Rosters mailRosters(ConfigurableApplicationContext instance) {
         WorkerEngine engine = instance.getBean(WorkerEngine.class);
-        await().until(() -> engine.clusterKinds().containsKey("mails"));
+        // The wait can include the start of an application
+        await().atMost(Duration.ofMinutes(3)).until(() -> engine.clusterKinds().containsKey("mails"));
         return engine.runningKinds().rosters("mails");
     }
 

@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.cluster.CityClaims;
 import dev.dispatch.engine.cluster.Drain;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instance.State;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.cluster.NameClaims;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.PermitSource;
 import dev.dispatch.engine.cluster.member.Directory;
@@ -59,7 +59,7 @@ class PromotionTests {
                             "dispatch.cluster.name=promotion-" + port,
                             "dispatch.cluster.port=" + port)
                     .applyTo(context);
-            context.register(EmbeddedInstance.class);
+            context.register(EngineConfiguration.class);
             context.registerBean(Directory.class, () -> rows);
             context.registerBean(Meters.class, () -> Meters.NONE);
             context.registerBean(
@@ -118,7 +118,7 @@ class PromotionTests {
 
         void assertHoldsDataAndItsCity() {
             assertThat(member().isLiteMember()).isFalse();
-            assertThat(context.getBean(CityClaims.class).all())
+            assertThat(context.getBean(NameClaims.class).all())
                     .hasEntrySatisfying(
                             instances().self().city(),
                             claim -> assertThat(claim.member()).isEqualTo(member().getUuid()));

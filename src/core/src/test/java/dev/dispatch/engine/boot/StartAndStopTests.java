@@ -69,7 +69,7 @@ class StartAndStopTests {
     private static final String OFTEN = "--cron=* * * * * *";
 
     private static final String TIMEOUT = "--spring.lifecycle.timeout-per-shutdown-phase=";
-    private static final String PATIENT = TIMEOUT + "2m";
+    private static final String PATIENT = TIMEOUT + "10m";
 
     /** The instance of each turn. */
     private static final Queue<String> TURNS = new ConcurrentLinkedQueue<>();

@@ -28,7 +28,7 @@ record HeroResource(
                 Instant.ofEpochMilli(worker.nextTurnAt()),
                 Instant.ofEpochMilli(worker.enlistedAt()),
                 worker.turns(),
-                located.center(),
-                located.centerId());
+                located.instance(),
+                located.instanceId());
     }
 }

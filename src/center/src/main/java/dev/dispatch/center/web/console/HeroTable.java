@@ -117,7 +117,7 @@ record HeroTable(HeroView view, WorkerPage page, List<Row> rows) {
             Superhero hero = Superhero.of(worker);
             boolean moved =
                     worker.epoch() > 0 && worker.homedAt() > now.minus(JUST_NOW).toEpochMilli();
-            return new Row(worker, hero, located.center(), moved, PlannedTermination.of(worker, planned));
+            return new Row(worker, hero, located.instance(), moved, PlannedTermination.of(worker, planned));
         }
     }
 }

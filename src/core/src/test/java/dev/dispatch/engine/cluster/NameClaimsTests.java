@@ -12,7 +12,7 @@ import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.cluster.impl.ClusterDataSerializerHook;
-import dev.dispatch.engine.cluster.CityClaims.Claim;
+import dev.dispatch.engine.cluster.NameClaims.Claim;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 
 @Tag("cluster")
-class CityClaimsTests {
+class NameClaimsTests {
     private final TestHazelcastFactory factory = new TestHazelcastFactory();
 
     @AfterEach
@@ -41,7 +41,7 @@ class CityClaimsTests {
     void startIsRefusedIfAllOtherCentersAreLostMeanwhile() {
         HazelcastInstance only = factory.newHazelcastInstance(config());
         HazelcastInstance newcomer = factory.newHazelcastInstance(config().setLiteMember(true));
-        CityClaims claims = claims(whenMapIsAskedFor(newcomer, only::shutdown), "dispatch.city=Gotham");
+        NameClaims claims = claims(whenMapIsAskedFor(newcomer, only::shutdown), "dispatch.city=Gotham");
 
         assertThatThrownBy(() -> claims.claim())
                 .isInstanceOf(StartRefusedException.class)
@@ -52,10 +52,10 @@ class CityClaimsTests {
     void instanceWhoseClaimIsTakenOverDuringItsStartGetsTheNextCity() {
         HazelcastInstance member = factory.newHazelcastInstance(config());
         Claim other = claimOfNewMember();
-        CityClaims claims = claims(member);
+        NameClaims claims = claims(member);
 
         LocalInstance self = claims.admit(city -> {
-            member.getMap(CityClaims.MAP).set("Gotham", other);
+            member.getMap(NameClaims.MAP).set("Gotham", other);
             return mock(call -> switch (call.getMethod().getName()) {
                 case "city" -> city;
                 case "id" -> member.getCluster().getLocalMember().getUuid();
@@ -95,15 +95,15 @@ class CityClaimsTests {
         assertThat(claims(factory.newHazelcastInstance(config().setLiteMember(true)))
                         .claim())
                 .isEqualTo("Metropolis");
-        assertThat(oldest.getMap(CityClaims.VERSIONS).size()).isEqualTo(2);
+        assertThat(oldest.getMap(NameClaims.VERSIONS).size()).isEqualTo(2);
     }
 
     @Test
     void afterAMergeAnApplicationGivesUpItsCityButACenterDoesNot() {
         HazelcastInstance member = factory.newHazelcastInstance(config());
         Claim other = claimOfNewMember();
-        CityClaims claims = claims(member);
-        member.getMap(CityClaims.MAP).set("Gotham", other);
+        NameClaims claims = claims(member);
+        member.getMap(NameClaims.MAP).set("Gotham", other);
         LocalInstance center = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
         center.extend(() -> "", UnaryOperator.identity());
         LocalInstance application = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
@@ -118,14 +118,14 @@ class CityClaimsTests {
     void applicationIsNamedAfterItsHostAndPortAlsoIfAllCitiesAreTaken() {
         HazelcastInstance member = startPod("shop-7d9f");
         Claim other = claimOfNewMember();
-        City.ALL.forEach(city -> member.getMap(CityClaims.MAP).set(city, other));
+        City.ALL.forEach(city -> member.getMap(NameClaims.MAP).set(city, other));
         String name =
                 "shop-7d9f:" + member.getCluster().getLocalMember().getAddress().getPort();
 
         assertThat(claims(member).claim()).isEqualTo(name);
         assertThat(claims(member, "dispatch.city=blue").claim()).isEqualTo("blue");
 
-        member.getMap(CityClaims.MAP).set(name, other);
+        member.getMap(NameClaims.MAP).set(name, other);
         assertThat(claims(member).claim())
                 .as("on a second machine with that host name")
                 .isEqualTo(name + "-2");
@@ -143,7 +143,7 @@ class CityClaimsTests {
         String newestName = claims(startPod("shop-c")).claim();
 
         assertThat(claims(oldest).all()).containsOnlyKeys(oldestName, newestName);
-        assertThat(oldest.getMap(CityClaims.VERSIONS).size()).isEqualTo(2);
+        assertThat(oldest.getMap(NameClaims.VERSIONS).size()).isEqualTo(2);
     }
 
     private HazelcastInstance startPod(String host) {
@@ -162,9 +162,9 @@ class CityClaimsTests {
                 "");
     }
 
-    private static CityClaims claims(HazelcastInstance member, String... settings) {
+    private static NameClaims claims(HazelcastInstance member, String... settings) {
         DispatchProperties properties = TestSettings.of(settings);
-        return new CityClaims(member, new InstanceConfiguration().passwordKey(properties), properties);
+        return new NameClaims(member, new InstanceConfiguration().passwordKey(properties), properties);
     }
 
     private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {

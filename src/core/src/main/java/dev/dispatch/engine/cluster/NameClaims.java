@@ -27,14 +27,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Assigns each city to one instance, even if several instances claim the same city at the same time. */
+/**
+ * Gives each instance a unique name, even if several instances claim the same name at once. Also refuses an instance
+ * whose settings or password differ from those of the cluster.
+ */
 @Component
-public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties) {
+public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchProperties properties) {
     static final String MAP = "cities";
 
     /**
-     * By the id of a member, the version of the list of members that it had when it claimed. Not part of the claim: an older instance would
-     * drop the field, and then fail to replace the claim forever.
+     * The map from a member's id to the version of its Hazelcast view at the time of its claim. The version is no
+     * field of {@link Claim}, because an older release would drop that field, and its compare-and-set would then never
+     * succeed.
      */
     static final String VERSIONS = "claim-versions";
 
@@ -44,16 +48,16 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     static final Retry RETRY = new Retry(Duration.ofSeconds(15), List.of(IndeterminateOperationStateException.class));
 
     /**
-     * An instance's claim to a city, valid while that member lives.
+     * An instance's claim to a name, valid while that member lives.
      *
-     * @param where the URL of its console, for the message to an instance that claims the city later; empty if there is none
+     * @param where the URL of its console, for the message to an instance that claims the name later; empty if there is none
      * @param seal derived from its password, to compare passwords without sending them
      */
     public record Claim(UUID member, String where, String seal) {}
 
     /**
-     * Creates this instance with a city, and checks its settings. An instance of an older version that starts at the same time may
-     * take over its claim. Unless the city is configured, this one then claims the next.
+     * Creates this instance with a name, and checks its settings. An instance of an older version that starts at the same time may
+     * take over its claim. Unless the name is configured, this one then claims the next.
      */
     LocalInstance admit(Function<String, LocalInstance> instance) {
         while (true) {
@@ -69,17 +73,17 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     /** Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is free. */
     String claim() {
         ProcessShutdown.requireNone();
-        String city = properties.instanceName();
+        String name = properties.instanceName();
         if (isPostponed()) {
-            return city != null ? city : defaultNames().findFirst().orElseThrow();
+            return name != null ? name : defaultNames().findFirst().orElseThrow();
         }
         // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
         if (!MemberReset.isEnabled(hazelcast.getConfig()) && lacksDataMembers()) {
             MemberPromotion.promote(hazelcast);
         }
-        if (city != null) {
-            requireFree(city, claim(city));
-            return city;
+        if (name != null) {
+            requireFree(name, claim(name));
+            return name;
         }
         return defaultNames()
                 .filter(each -> claim(each) == null)
@@ -98,7 +102,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         return hazelcast.getCluster().getMembers().stream().allMatch(Member::isLiteMember);
     }
 
-    /** The instance of an application is named after its host and port. A center tells no host, and takes a city. */
+    /** The instance of an application is named after its host and port. A center publishes no host, and is named after a city. */
     private Stream<String> defaultNames() {
         Member self = hazelcast.getCluster().getLocalMember();
         String host = self.getAttribute(MemberConfig.HOST);
@@ -111,13 +115,13 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     }
 
     /**
-     * Checks that the older instances have the same settings, which are attributes of their members, and the same password, as a login at one
-     * instance is valid at all of them.
+     * Checks that the older instances have the same settings and the same password. The password must match because a
+     * login at one instance is valid at all of them.
      */
     private void requireSameSettings() {
         Map<UUID, Claim> claims = isPostponed()
                 ? Map.of()
-                : cities().values().stream().collect(Collectors.toMap(Claim::member, claim -> claim));
+                : claims().values().stream().collect(Collectors.toMap(Claim::member, claim -> claim));
         hazelcast.getCluster().getMembers().stream() // The oldest first
                 .takeWhile(member -> !member.localMember())
                 .forEach(member -> requireSameSettings(member, claims.get(member.getUuid())));
@@ -144,8 +148,8 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     /**
      * Renews the claim with the current URL, and with the new member id after a merge.
      *
-     * @throws StartRefusedException if a setting differs from that of an older instance, or another live instance has the city: the two
-     *     have started apart. An application whose city is not configured takes another one instead
+     * @throws StartRefusedException if a setting differs from that of an older instance, or another live instance has the name: the two
+     *     have started apart. An application whose name is not configured takes another one instead
      */
     public void renew(LocalInstance self) {
         Claim holder = tryRenew(self);
@@ -156,7 +160,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         requireFree(self.city(), holder);
     }
 
-    /** The claim of another live instance that has the city; null if it is ours. */
+    /** The claim of another live instance that has the name; null if it is ours. */
     private @Nullable Claim tryRenew(LocalInstance self) {
         requireSameSettings();
         if (isPostponed()) {
@@ -166,12 +170,12 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         return RETRY.<@Nullable Claim>invoke(() -> claim(self.city(), mine));
     }
 
-    private void requireFree(String city, @Nullable Claim holder) {
+    private void requireFree(String name, @Nullable Claim holder) {
         if (holder != null) {
             throw new StartRefusedException(Terms.of(
                             "dispatch.instance-name %s is taken by the instance at %s; choose another, or leave it unset for the next free one")
                     .formatted(
-                            city,
+                            name,
                             member(holder)
                                     .map(member -> where(member, holder))
                                     .orElse(
@@ -181,13 +185,13 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         }
     }
 
-    /** The claim of another live instance that has the city; null if it is now ours. */
-    private @Nullable Claim claim(String city) {
+    /** The claim of another live instance that has the name; null if it is now ours. */
+    private @Nullable Claim claim(String name) {
         Claim mine = new Claim(hazelcast.getCluster().getLocalMember().getUuid(), "", key.derive(SEAL));
         try {
             return RETRY.<@Nullable Claim>invoke(() -> {
                 deleteClaimsOfGoneHosts();
-                return claim(city, mine);
+                return claim(name, mine);
             });
         } catch (NoDataMemberInClusterException e) {
             throw new StartRefusedException(
@@ -195,10 +199,10 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         }
     }
 
-    private @Nullable Claim claim(String city, Claim mine) {
+    private @Nullable Claim claim(String name, Claim mine) {
         versions().set(mine.member(), memberListVersion()); // before others can see the claim
         while (true) {
-            Claim holder = cities().putIfAbsent(city, mine);
+            Claim holder = claims().putIfAbsent(name, mine);
             if (holder == null || holder.equals(mine)) {
                 return null;
             }
@@ -206,7 +210,7 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
             if (!isOwn && mayLive(holder)) {
                 return holder;
             }
-            if (cities().replace(city, holder, mine)) {
+            if (claims().replace(name, holder, mine)) {
                 if (!isOwn) {
                     versions().delete(holder.member());
                 }
@@ -221,13 +225,16 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
             return;
         }
         all().forEach((name, claim) -> {
-            if (!mayLive(claim) && cities().remove(name, claim)) {
+            if (!mayLive(claim) && claims().remove(name, claim)) {
                 versions().delete(claim.member());
             }
         });
     }
 
-    /** A member that this one does not know may have joined a moment ago. It is gone only if our list of members is as new as its own. */
+    /**
+     * Whether the holder of a claim may be alive. An unknown member may have joined a moment ago. So it counts as gone
+     * only if this instance's view is at least as new as the view in which it claimed.
+     */
     private boolean mayLive(Claim claim) {
         int theirs = Objects.requireNonNullElse(versions().get(claim.member()), 0); // older instances write none
         return memberListVersion() < theirs || member(claim).isPresent(); // in this order, as the list can change
@@ -251,12 +258,12 @@ public record CityClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         return claim == null || claim.where().isEmpty() ? member.getAddress().toString() : claim.where();
     }
 
-    /** All claims by their city, also those of members that are gone. Waits for other members. */
+    /** All claims by their name, also those of members that are gone. Waits for other members. */
     public Map<String, Claim> all() {
-        return Map.copyOf(cities());
+        return Map.copyOf(claims());
     }
 
-    private IMap<String, Claim> cities() {
+    private IMap<String, Claim> claims() {
         return hazelcast.getMap(MAP);
     }
 }

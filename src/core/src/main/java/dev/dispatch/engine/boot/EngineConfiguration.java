@@ -20,7 +20,7 @@ import org.springframework.context.annotation.ComponentScan;
 /** The beans of the engine inside an application. Not annotated as a configuration, so that only {@link WorkerEngine} uses it. */
 @EnableConfigurationProperties(DispatchProperties.class)
 @ComponentScan("dev.dispatch.engine.cluster")
-class EmbeddedInstance {
+class EngineConfiguration {
 
     /** That makes about 500 stack traces in the cluster, each of 30 kB at most. */
     private static final int STACK_TRACES_PER_PARTITION = 10;

@@ -23,7 +23,7 @@ import org.springframework.web.servlet.function.ServerRequest;
  * @param hasBean whether this instance has the Worker bean of a kind
  * @param stranded the rosters of a kind whose owners lack its bean, each with the name of its owner
  */
-public record Kinds(
+public record KindLookup(
         Supplier<Map<String, KindClient<?>>> all,
         Predicate<String> hasBean,
         Function<String, Map<Integer, String>> stranded) {
@@ -70,7 +70,7 @@ public record Kinds(
                 System.currentTimeMillis());
     }
 
-    /** As text, since JavaScript rounds large numbers. */
+    /** Formats an id as hexadecimal text, because JavaScript rounds large numbers. */
     static String id(long number) {
         return HexFormat.of().toHexDigits(number);
     }
