@@ -80,7 +80,7 @@ public class LocalCenter {
         Figures figures = latest;
         return new Center(
                 status.id(),
-                status.city(),
+                status.name(),
                 announcedUrl,
                 status.state(),
                 status.state() == Instance.State.DRAINED ? 0 : figures.report().heroes(), // the report may be older

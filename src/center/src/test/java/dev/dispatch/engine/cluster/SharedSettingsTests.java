@@ -49,7 +49,7 @@ class SharedSettingsTests extends SharedClusterTest {
         TestCenter youngest = cluster.centers().get(2);
         List<StartRefusedException> refusals = youngest.events(StartRefusedException.class);
         LocalInstance self = youngest.centers().instances().self();
-        Membership membership = youngest.bean(Membership.class);
+        MemberLifecycle membership = youngest.bean(MemberLifecycle.class);
 
         ReflectionTestUtils.setField(self, "city", cluster.centers().get(0).city());
         membership.rejoin(self);

@@ -185,11 +185,6 @@ public class Instances {
         return gate;
     }
 
-    /** See {@link Gate#permit}. */
-    public Permit permit() {
-        return gate.permit();
-    }
-
     /** The time of the cluster, in epoch milliseconds. */
     public long clusterTime() {
         return clock.millis();
@@ -226,13 +221,5 @@ public class Instances {
                         || status(member.getUuid())
                                 .filter(status -> status.state() != Instance.State.ACTIVE)
                                 .isPresent());
-    }
-
-    public boolean areEnough() {
-        return gate.hasEnoughInstances();
-    }
-
-    public String shortage() {
-        return gate.shortage();
     }
 }

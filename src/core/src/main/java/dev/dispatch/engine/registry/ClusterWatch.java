@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.springframework.util.ErrorHandler;
 
 /** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
@@ -47,11 +46,6 @@ public final class ClusterWatch {
     private long clockOffset;
     private volatile long changedAt;
     private volatile boolean isStopped;
-
-    public ClusterWatch(RosterClient client, InstantSource clock, BooleanSupplier isSuspended) {
-        this(client, clock);
-        client.gate().setFreezeCheck(isSuspended);
-    }
 
     public ClusterWatch(RosterClient client, InstantSource clock) {
         this.client = client;
@@ -129,11 +123,6 @@ public final class ClusterWatch {
 
     public void wakeLoops() {
         loops.forEach(Runnable::run);
-    }
-
-    /** Whether the others may have removed this instance, after a freeze. */
-    public boolean isSuspended() {
-        return client.gate().isSuspended();
     }
 
     private void run(ErrorHandler failures) {

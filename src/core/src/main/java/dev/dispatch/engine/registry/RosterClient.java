@@ -184,11 +184,6 @@ public final class RosterClient implements RosterAccess {
                 answers -> answers.size() == keys.size() || !rosters.areStored());
     }
 
-    /** Whether rosters may change now: there are enough instances, and this one may act and does not merge with others. */
-    public boolean isWritable() {
-        return gate().isOpen();
-    }
-
     /** Reads data outside the rosters, with the same retries as a query. */
     public <R extends @Nullable Object> R await(Supplier<CompletionStage<R>> call) {
         return retrier.await(nanoTime.getAsLong(), () -> Rosters.guarded(call), any -> true);

@@ -47,7 +47,7 @@ record CenterCard(
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
                             holders == 1 || center.state() == Instance.State.DRAINED ? "None" : backups(unsafe, center),
                             from.centers().instances().heirs(center.id()).stream()
-                                    .map(Instance::city)
+                                    .map(Instance::name)
                                     .toList(),
                             stored);
                 })

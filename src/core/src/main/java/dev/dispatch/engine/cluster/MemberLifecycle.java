@@ -29,15 +29,17 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 
 /**
- * The membership of this instance: announces when it joins and leaves, and publishes {@link InstanceEvent}s.
+ * Makes this instance join and leave the cluster, watches its Hazelcast member in between, and publishes {@link
+ * InstanceEvent}s.
  *
- * <p>It stops after the web server and before the turns, so workers take turns here until they have migrated.
+ * <p>In a center, it stops after the web server and before the turns, so workers take turns here until they have
+ * migrated.
  */
 @Component
-class Membership implements SmartLifecycle, MembershipListener, ApplicationListener<ContextClosedEvent> {
+class MemberLifecycle implements SmartLifecycle, MembershipListener, ApplicationListener<ContextClosedEvent> {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+    private static final Logger log = LoggerFactory.getLogger(MemberLifecycle.class);
 
     private final HazelcastInstance hazelcast;
     private final Instances instances;
@@ -57,7 +59,7 @@ class Membership implements SmartLifecycle, MembershipListener, ApplicationListe
     private boolean hadOthers;
     private int checksWithoutAddress;
 
-    Membership(
+    MemberLifecycle(
             HazelcastInstance hazelcast,
             Instances instances,
             NameClaims claims,
