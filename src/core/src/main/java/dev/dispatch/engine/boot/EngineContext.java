@@ -5,6 +5,7 @@ import static dev.dispatch.engine.boot.WorkersAutoConfiguration.bind;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.MicrometerMeters;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.cluster.member.Directory;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.membership.MembershipService;
 import dev.dispatch.engine.membership.Overview;
@@ -111,6 +112,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
                     .setAttribute("dispatch.store.type=application", String.valueOf(usesApplicationDatabase()));
         });
         membership.ifPresent(service -> registerBean(MembershipService.class, () -> service));
+        membership.ifPresent(service -> registerBean(Directory.class, service::directory));
         refresh();
     }
 

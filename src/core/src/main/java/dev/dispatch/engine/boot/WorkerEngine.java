@@ -141,7 +141,12 @@ final class WorkerEngine
     }
 
     private void joinCluster() {
-        Overview overview = new Overview(member(), instances(), context.getBean(AloneCheck.class), store, membership);
+        Overview overview = new Overview(
+                member(),
+                instances(),
+                context.getBean(AloneCheck.class),
+                store,
+                membership.map(MembershipService::directory));
         drain().setIdleCheck(runningKinds()::areIdle);
         drain().deferPromotion();
         context.start();

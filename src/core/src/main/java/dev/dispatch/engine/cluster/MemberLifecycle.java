@@ -7,7 +7,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.LifecyclePhase;
-import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.cluster.member.MemberNetwork;
 import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -237,7 +237,7 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
         if (checksWithoutAddress > maxChecksWithoutAddress && choosesAddress && hadOthers) {
             boolean isIpv6 =
                     hazelcast.getCluster().getLocalMember().getAddress().isIPv6();
-            MemberConfig.addressTowards(
+            MemberNetwork.addressTowards(
                             hazelcast.getConfig().getAdvancedNetworkConfig().getJoin())
                     // Otherwise a dual-stack machine would move to IPv6 while IPv4 is away
                     .filter(other -> !other.isLinkLocalAddress() && (other instanceof Inet6Address) == isIpv6)

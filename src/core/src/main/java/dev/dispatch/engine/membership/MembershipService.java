@@ -4,7 +4,6 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.PermitSource;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.cluster.member.Directory;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.cluster.member.MemberReset;
@@ -13,16 +12,12 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.InstanceTable;
-import dev.dispatch.engine.store.InstanceTable.InstanceRow;
-import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +27,7 @@ import org.springframework.util.ErrorHandler;
  * Starts and stops the parts of this package. It lives longer than the Hazelcast member: the member needs the rows of the others to find them, and
  * the others need the reports of this instance until its member has left.
  */
-public final class MembershipService implements Directory, MemberConfigCustomizer {
+public final class MembershipService implements MemberConfigCustomizer {
     /** How long a stop waits for a database that does not answer. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
@@ -161,40 +156,5 @@ public final class MembershipService implements Directory, MemberConfigCustomize
                 .map(read -> read.seenAt(read.self()))
                 .orElse(0L);
         return new Pong(started != null && started.actsWith(sender), seenAt);
-    }
-
-    // Until the callers use the directory
-
-    public boolean isListed(UUID process) {
-        return directory.isListed(process);
-    }
-
-    public Stream<InstanceRow> others() {
-        return directory.others();
-    }
-
-    @Override
-    public byte[] secret() {
-        return directory.secret();
-    }
-
-    @Override
-    public List<String> databaseHosts() {
-        return directory.databaseHosts();
-    }
-
-    @Override
-    public void publish(InetSocketAddress address) {
-        directory.publish(address);
-    }
-
-    @Override
-    public List<InetSocketAddress> addresses() {
-        return directory.addresses();
-    }
-
-    @Override
-    public boolean hasOtherHosts() {
-        return directory.hasOtherHosts();
     }
 }

@@ -109,7 +109,7 @@ public final class Overview {
     private final Instances instances;
     private final AloneCheck alone;
     private final Optional<WorkerStore> store;
-    private final Optional<MembershipService> membership;
+    private final Optional<DatabaseDirectory> directory;
 
     /** Answers other instances from now on. */
     public Overview(
@@ -117,14 +117,14 @@ public final class Overview {
             Instances instances,
             AloneCheck alone,
             Optional<WorkerStore> store,
-            Optional<MembershipService> membership) {
+            Optional<DatabaseDirectory> directory) {
         this.cluster = hazelcast.getCluster();
         this.partitions = hazelcast.getPartitionService().getPartitions();
 
         this.instances = instances;
         this.alone = alone;
         this.store = store;
-        this.membership = membership;
+        this.directory = directory;
         this.query = new InstanceQuery<>(hazelcast, "overview", TIMEOUT, this::answer);
     }
 
@@ -159,7 +159,7 @@ public final class Overview {
                 inCluster,
                 warning(),
                 store.map(WorkerStore::place).orElse(null),
-                membership.stream()
+                directory.stream()
                         .flatMap(own -> own.others()
                                 .filter(row -> !instances.processes().contains(row.process()))
                                 // Only one side may act, also before the database has recorded the loss of the other

@@ -2,15 +2,12 @@ package dev.dispatch.engine.cluster.member;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
-import com.hazelcast.config.JoinConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Cluster;
 import dev.dispatch.engine.settings.StoreLocation;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -138,10 +135,6 @@ public final class MemberConfig {
                 properties.cluster().failureDetection().toSeconds() + "s",
                 "DISPATCH_STORE",
                 store);
-    }
-
-    public static Optional<InetAddress> addressTowards(JoinConfig join) {
-        return MemberNetwork.addressTowards(join);
     }
 
     /** Hazelcast sends exceptions with Java serialization; Dispatch uses only Compact. */
