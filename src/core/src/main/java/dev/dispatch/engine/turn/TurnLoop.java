@@ -4,7 +4,6 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.pool.PoolLimit;
-import dev.dispatch.engine.registry.ClusterWatch;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.roster.Exchange;
@@ -100,20 +99,6 @@ final class TurnLoop<S> {
                 events.wake();
             }
         });
-    }
-
-    TurnLoop(
-            WorkerKind<S> kind,
-            RosterClient client,
-            ClusterWatch unused,
-            @Nullable Committer committer,
-            InstantSource clock,
-            Executor threads,
-            List<PoolGate> pools,
-            @Nullable RateLimit<RunningTurn<?>> rate,
-            KindMetrics metrics,
-            ErrorHandler errors) {
-        this(kind, client, committer, clock, threads, pools, rate, metrics, errors);
     }
 
     /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */

@@ -69,6 +69,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mockito.ArgumentCaptor;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import tools.jackson.databind.json.JsonMapper;
@@ -98,7 +99,9 @@ class TurnLoopTests {
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
         when(client.rosters().own()).thenReturn(Set.of(7));
         when(client.rosters().sweep(any())).thenReturn(sweep);
-        WorkerSettings settings = new Binder().bindOrCreate("", WorkerSettings.class);
+        // On a busy machine, the clock of a test can run far ahead of a turn in another thread
+        WorkerSettings settings = new Binder(new MapConfigurationPropertySource(Map.of("timeout", "1d")))
+                .bindOrCreate("", WorkerSettings.class);
         StateCodec<String> codec =
                 new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(String.class));
         TurnLoop<String> loop = new TurnLoop<>(
@@ -325,7 +328,7 @@ class TurnLoopTests {
                 begun.stream().allMatch(thread -> thread.getState().name().endsWith("WAITING")));
 
         run(loop, 2_000);
-        now = now.plus(Duration.ofHours(1));
+        now = now.plus(Duration.ofDays(2));
         run(loop, 2_000);
 
         assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSize(8);
