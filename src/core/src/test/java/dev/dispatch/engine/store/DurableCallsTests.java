@@ -89,21 +89,29 @@ class DurableCallsTests {
         pool.close();
     }
 
+    /** The checks share an application, because its start takes most of the time. */
     @ParameterizedTest
     @EnumSource
-    void storeHasEachChangeWhenItsCallReturns(TestDatabase database) {
+    void callsAndFirstTurnsWaitForTheStore(TestDatabase database) {
         use(database);
-        assertEachCallIsStored(start(pool));
+        Workers<Counter> counters = start(pool);
+
+        assertRejectedRowFailsOnlyTheCallsForItsName(counters, database);
+        assertEachCallIsStored(counters);
+        assertFirstTurnSeesItsRowAndTheRowOfAWorkerThatItEnlists(counters);
     }
 
     @Test
-    void storeHasTheChangesOfWorkersAtAnotherInstance() {
+    void callsForAnotherInstanceAreStoredAndStarveNoTurn() {
         use(TestDatabase.POSTGRESQL);
-        assertEachCallIsStored(startTwo(pool));
+        Workers<Counter> counters = startTwo(pool);
+
+        assertEachCallIsStored(counters);
+        assertFloodOfUpdatesStarvesNoTurn(counters);
     }
 
     private void assertEachCallIsStored(Workers<Counter> counters) {
-        for (String name : names("Ada", 8)) {
+        for (String name : names("Joe", 8)) {
             counters.enlist(name, ASLEEP);
             assertThat(stored(name)).contains(ASLEEP);
             counters.update(name, Counter::updated);
@@ -121,11 +129,7 @@ class DurableCallsTests {
         assertThat(storedNames()).containsAll(names("Bob", 200));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void firstTurnSeesItsRowAndTheRowOfAWorkerThatItEnlists(TestDatabase database) {
-        use(database);
-        Workers<Counter> counters = start(pool);
+    private void assertFirstTurnSeesItsRowAndTheRowOfAWorkerThatItEnlists(Workers<Counter> counters) {
         Queue<List<Optional<Counter>>> seen = new ConcurrentLinkedQueue<>();
         bean(CounterApplication.class).work = turn -> {
             Optional<Counter> own = stored(turn.name());
@@ -135,7 +139,7 @@ class DurableCallsTests {
             turn.finish();
         };
 
-        names("Ada", 20).forEach(name -> counters.enlist(name, BUSY));
+        names("Kim", 20).forEach(name -> counters.enlist(name, BUSY));
 
         await().until(() -> seen.size() == 20);
         assertThat(seen).containsOnly(List.of(Optional.of(BUSY), Optional.of(ASLEEP)));
@@ -308,11 +312,7 @@ class DurableCallsTests {
         });
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void rejectedRowFailsOnlyTheCallsForItsName(TestDatabase database) {
-        use(database);
-        Workers<Counter> counters = start(pool);
+    private void assertRejectedRowFailsOnlyTheCallsForItsName(Workers<Counter> counters, TestDatabase database) {
         sql.execute(
                 database == TestDatabase.SQLITE
                         ? "CREATE TRIGGER picky BEFORE INSERT ON dispatch_workers WHEN NEW.name = 'Bob' BEGIN SELECT RAISE(ABORT, 'picky'); END"
@@ -330,10 +330,7 @@ class DurableCallsTests {
         assertThatThrownBy(() -> counters.put("Bob", ASLEEP.updated())).isInstanceOf(WorkersUnavailableException.class);
     }
 
-    @Test
-    void floodOfUpdatesStarvesNoTurn() {
-        use(TestDatabase.POSTGRESQL);
-        Workers<Counter> counters = startTwo(pool);
+    private void assertFloodOfUpdatesStarvesNoTurn(Workers<Counter> counters) {
         counters.enlist("Ada", BUSY);
         AtomicBoolean isOver = new AtomicBoolean();
         AtomicLong updates = new AtomicLong();
