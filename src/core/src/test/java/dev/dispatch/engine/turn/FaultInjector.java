@@ -5,6 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,11 @@ final class FaultInjector {
     private @Nullable Fault armed;
 
     private long endsAt;
-    private boolean hasLongDelays;
+
+    /** Whether delayed calls arrive after minutes. */
+    boolean hasLongDelays;
+
+    private Runnable commitHook = () -> {};
 
     FaultInjector(WorkerSimulation world) {
         this.world = world;
@@ -42,7 +47,18 @@ final class FaultInjector {
         }
     }
 
+    /** Runs an action once, just before the first commit for which the condition holds is sent. */
+    void atCommit(BooleanSupplier condition, Runnable action) {
+        commitHook = () -> {
+            if (!world.haveFaultsEnded && condition.getAsBoolean()) {
+                commitHook = () -> {};
+                action.run();
+            }
+        };
+    }
+
     void beforeCommit(SimulatedInstance saver) {
+        commitHook.run();
         if (armed != null) {
             later(world.random.nextInt(2 * world.scenario.databaseMillis()), () -> fire(saver));
         }
@@ -61,7 +77,10 @@ final class FaultInjector {
             return;
         }
         SimulatedInstance victim = saver != null && saver.isAlive ? saver : world.any(world.instances);
-        int millis = world.random.nextInt(world.any(List.of(3_000, 10_000, 10_000, 25_000)));
+        inject(fault, victim, world.random.nextInt(world.any(List.of(3_000, 10_000, 10_000, 25_000))));
+    }
+
+    void inject(Fault fault, SimulatedInstance victim, int millis) {
         long hosts = (world.random.nextLong() & ~(1L << world.any(world.instances).host)) | 1L << victim.host;
         IntPredicate isStruck = host -> (hosts >> host & 1) == 1;
         world.log(

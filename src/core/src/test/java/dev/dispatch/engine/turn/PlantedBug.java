@@ -4,6 +4,7 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Result;
@@ -26,52 +27,48 @@ import org.jspecify.annotations.Nullable;
 
 /** Breaks one rule of the product from outside, to show that the checks notice it. */
 enum PlantedBug {
-    NONE(null),
+    NONE(null, null),
     /** Save: a commit does not check the stored mark. */
-    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, Fault.LATE_COMMITS),
-
+    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS),
+    /** Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared its roster. */
+    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER),
     /** Compare: a roster stays although it has not passed through the stored mark. */
-    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, Fault.LOST_BACKUPS, Fault.CRASH),
+    COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER),
     /** Calls: a call returns before the store has it. */
-    CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.CRASH_OF_ALL),
+    CALL_SKIPS_STORE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.CRASH_OF_ALL),
     /** Calls: a copy of a command also runs on a later load of its roster. */
-    CALL_IGNORES_LOAD(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.CRASH),
+    CALL_IGNORES_LOAD(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RELOAD_DURING_CALLS),
     /** Calls: a copy of a command also runs after its roster has forgotten the command. */
-    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DELAYED_SENDS),
+    CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS),
     /** Gate: an instance goes on acting after a loss or a freeze. */
-    GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, Fault.SPLIT),
+    GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE),
     /** Member list: an instance takes all instances outside its view for dead. */
-    LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, Fault.ISOLATED_START),
+    LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, FaultScript.ISOLATED_START),
     /** Member list: a side with less than half never gets the list. */
-    LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, Fault.SPLIT_OF_ALL),
+    LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, FaultScript.SPLIT_OF_ALL),
     /** Join: an instance that rejoins brings its rosters along. */
-    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, Fault.FREEZE),
+    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE),
     /** A database that went back: its rosters are loaded. */
-    RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, Fault.DATABASE_GOES_BACK),
+    RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.DATABASE_GOES_BACK),
     /** A roster forgets that an attempt runs. */
-    ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME),
+    ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.LATE_COMMITS),
     /** A result is committed although another attempt has begun since. */
-    COMMIT_WITHOUT_TOKEN(Invariant.COMMIT_FOLLOWS_ITS_STATE, Fault.LOST_BACKUPS),
+    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES),
+    /** An update replaces a state that has changed since the caller read it. */
+    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS),
     /** A row of the outbox is deleted, although its save is refused. */
-    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, Fault.LATE_COMMITS),
+    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX),
     /** The effect of a row is saved, and the row stays. */
-    RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE);
+    RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS);
 
     final @Nullable Invariant breaks;
 
-    @SuppressWarnings("ImmutableEnumChecker") // it is immutable
-    private final List<Fault> needed;
+    /** The faults that bring this bug out. */
+    final @Nullable FaultScript script;
 
-    PlantedBug(@Nullable Invariant breaks, Fault... needed) {
+    PlantedBug(@Nullable Invariant breaks, @Nullable FaultScript script) {
         this.breaks = breaks;
-        this.needed = List.of(needed);
-    }
-
-    /** Shortens the search: the scenario has the faults that bring this bug out, and few others. */
-    boolean mayShowIn(Scenario scenario) {
-        return scenario.hasStore()
-                && scenario.faults().containsAll(needed)
-                && scenario.faults().size() <= needed.size() + 1;
+        this.script = script;
     }
 
     FencedTable.Outcome commit(SimulatedRows rows, long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
@@ -83,7 +80,8 @@ enum PlantedBug {
                 checkpoint.receipts().forEach(receipt -> rows.outbox.remove(receipt.id()));
             }
         });
-        FencedTable.Outcome outcome = rows.commit(epoch, checkpoints, now);
+        FencedTable.Outcome outcome =
+                rows.commit(this == SAVE_IGNORES_EPOCH ? rows.list.epoch() : epoch, checkpoints, now);
         rows.outbox.putAll(kept);
         return outcome;
     }
@@ -96,7 +94,10 @@ enum PlantedBug {
         Object replacement = operation;
         if (roster != null
                 && operation instanceof Call call
-                && (this == CALL_SKIPS_STORE || this == CALL_IGNORES_LOAD || this == CALL_IGNORES_DEADLINE)) {
+                && (this == CALL_SKIPS_STORE
+                        || this == CALL_IGNORES_LOAD
+                        || this == CALL_IGNORES_DEADLINE
+                        || this == UPDATE_IGNORES_REVISION)) {
             Call changed = new Call(tamper(call.request(), roster));
             changed.setHazelcastInstance(owner.instance.hazelcast);
             replacement = changed;
@@ -111,7 +112,9 @@ enum PlantedBug {
     private Call.Request tamper(Call.Request call, WorkerRoster roster) {
         return new Call.Request(
                 call.kind(),
-                call.command(),
+                this == UPDATE_IGNORES_REVISION && call.command() instanceof WorkerCommand.UpdateWorker update
+                        ? withPresentRevision(update, roster)
+                        : call.command(),
                 this == CALL_SKIPS_STORE
                         ? Scenario.Mode.MEMORY.properties.store().acknowledge()
                         : call.acknowledge(),
@@ -120,6 +123,21 @@ enum PlantedBug {
                 call.since(),
                 call.caller(),
                 call.ticket());
+    }
+
+    private static WorkerCommand.UpdateWorker withPresentRevision(WorkerCommand.UpdateWorker update, Roster roster) {
+        WorkerSnapshot worker = roster.find(update.name());
+        return new WorkerCommand.UpdateWorker(
+                update.command(),
+                update.name(),
+                update.enlistedAt(),
+                worker == null ? 0 : WorkerEntry.of(worker).revision(),
+                update.state(),
+                update.isEqual(),
+                update.nextTurnAt(),
+                update.schedule(),
+                update.plannedAt(),
+                update.now());
     }
 
     private SaveCommand<Integer> tamper(SaveCommand.Compare compare, WorkerRoster roster) {

@@ -2,6 +2,8 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
+import dev.dispatch.engine.roster.Mark;
+import dev.dispatch.engine.roster.SaveLog;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -42,6 +44,23 @@ final class SaveChecker {
             }
         });
         world.transactions.checkStore();
+    }
+
+    /**
+     * An owner that has compared its roster takes turns and answers reads from it. So a save from an earlier epoch must not give the store changes
+     * that this roster lacks.
+     */
+    void markMoved(int key, Mark mark, long epoch) {
+        world.owned(key).forEach(replica -> {
+            WorkerRoster roster = replica.roster();
+            if (roster != null && roster.isComparedIn(epoch + 1) && world.guarantees.keepsCommits()) {
+                world.require(
+                        Invariant.COMPARED_ROSTER_STAYS_CURRENT,
+                        SimulatedReplica.copy(roster).compare(roster.saves().stored(), mark, epoch)
+                                == SaveLog.Comparison.PASSED,
+                        () -> "roster %d lacks %s of epoch %d".formatted(key, mark, epoch));
+            }
+        });
     }
 
     private void check(@Nullable WorkerSnapshot old, WorkerSnapshot row) {

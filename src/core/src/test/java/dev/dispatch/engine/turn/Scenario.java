@@ -62,16 +62,37 @@ record Scenario(
                 any(random, 3, 20),
                 mode == Mode.NO_STORE ? 0 : any(random, 0, 0, 6_000),
                 random.nextBoolean(),
-                new WorkerSettings(
-                        any(random, 4, 256),
-                        Double.POSITIVE_INFINITY,
-                        Duration.ofSeconds(3),
-                        Duration.ofMillis(500),
-                        Duration.ofSeconds(8),
-                        DataSize.ofKilobytes(1),
-                        false,
-                        mode != Mode.NO_STORE && random.nextInt(5) == 0,
-                        Duration.ofDays(7)));
+                settings(any(random, 4, 256), mode != Mode.NO_STORE && random.nextInt(5) == 0));
+    }
+
+    /** The scenario of a {@link FaultScript}. */
+    static Scenario withOneRoster(List<Fault> faults, int instances, boolean awaitStore) {
+        List<Role> roles = List.of(Role.FREQUENT, Role.RARE, Role.ONCE, Role.SLOW, Role.CRON, Role.FAILING);
+        return new Scenario(
+                Mode.STORED,
+                faults.size() == 1,
+                faults,
+                roles,
+                instances,
+                1,
+                3,
+                20,
+                0,
+                true,
+                settings(256, awaitStore));
+    }
+
+    private static WorkerSettings settings(int limit, boolean awaitStore) {
+        return new WorkerSettings(
+                limit,
+                Double.POSITIVE_INFINITY,
+                Duration.ofSeconds(3),
+                Duration.ofMillis(500),
+                Duration.ofSeconds(8),
+                DataSize.ofKilobytes(1),
+                false,
+                awaitStore,
+                Duration.ofDays(7));
     }
 
     boolean hasStore() {

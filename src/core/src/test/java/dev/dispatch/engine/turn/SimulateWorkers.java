@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
@@ -16,7 +15,7 @@ import java.util.stream.LongStream;
 @SuppressWarnings("SystemOut") // a command line tool
 final class SimulateWorkers {
 
-    private static final int MAX_SEARCH = 2_000;
+    private static final int MAX_SEARCH = 300;
 
     private SimulateWorkers() {}
 
@@ -42,12 +41,13 @@ final class SimulateWorkers {
                 .map(time -> Duration.parse("PT" + time).toNanos())
                 .orElse(count.isPresent() ? Long.MAX_VALUE : TimeUnit.SECONDS.toNanos(20));
         long first = seed.orElseGet(() -> new Random().nextLong());
+        PlantedBug bug = value(options, "--plant").map(PlantedBug::valueOf).orElse(PlantedBug.NONE);
         long start = System.nanoTime();
         long done = 0;
         int violations = 0;
         for (; done < count.orElse(Long.MAX_VALUE) && System.nanoTime() - start < nanos; done++) {
             WorkerSimulation simulation = new WorkerSimulation(
-                    first + done, PlantedBug.NONE, options.contains("--trace") ? System.out::println : null);
+                    first + done, bug, bug.script, options.contains("--trace") ? System.out::println : null);
             Throwable failure = simulation.run();
             if (failure != null) {
                 violations++;
@@ -85,12 +85,11 @@ final class SimulateWorkers {
 
     /** The first seed that breaks the invariant with the bug, and passes without the bug. */
     static OptionalLong find(PlantedBug bug) {
-        return LongStream.iterate(1, seed -> seed + 1)
-                .filter(seed -> bug.mayShowIn(Scenario.of(new SplittableRandom(seed))))
-                .limit(MAX_SEARCH)
-                .filter(seed -> new WorkerSimulation(seed, bug, null).run() instanceof Invariant.Violation violation
-                        && violation.invariant == bug.breaks)
-                .filter(seed -> new WorkerSimulation(seed, PlantedBug.NONE, null).run() == null)
+        return LongStream.rangeClosed(1, MAX_SEARCH)
+                .filter(seed ->
+                        new WorkerSimulation(seed, bug, bug.script, null).run() instanceof Invariant.Violation violation
+                                && violation.invariant == bug.breaks)
+                .filter(seed -> new WorkerSimulation(seed, PlantedBug.NONE, bug.script, null).run() == null)
                 .findFirst();
     }
 

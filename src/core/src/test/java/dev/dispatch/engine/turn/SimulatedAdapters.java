@@ -65,9 +65,6 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         methods.put("isOutnumbered", none -> instance.merges.isOutnumbered());
         InstanceGate gate = gate();
         methods.put("gate", none -> gate);
-        methods.put("shortage", none -> gate.shortage());
-        methods.put("permit", none -> gate.permit());
-        methods.put("areEnough", none -> gate.hasEnoughInstances());
         methods.put(
                 "clusterTime",
                 none -> instance.member.view.master().instance.clock.millis());

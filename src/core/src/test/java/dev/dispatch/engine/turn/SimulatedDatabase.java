@@ -4,8 +4,10 @@ import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.SimulatedRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** The database of a simulation. It can be slow or away, commit late, lose an answer, and go back in time. */
 final class SimulatedDatabase {
@@ -31,9 +33,16 @@ final class SimulatedDatabase {
     private final VirtualTime time;
     private final List<SimulatedRows> backups = new ArrayList<>(List.of(new SimulatedRows()));
 
+    private @Nullable BooleanSupplier releasesNextWrite;
+
     SimulatedDatabase(WorkerSimulation world) {
         this.world = world;
         this.time = world.time;
+    }
+
+    /** Makes the next write fail for its sender, and commit as soon as the condition holds. */
+    void holdNextWriteUntil(BooleanSupplier condition) {
+        releasesNextWrite = condition;
     }
 
     void backUp() {
@@ -58,6 +67,13 @@ final class SimulatedDatabase {
 
             @Override
             public <T> T write(Function<SimulatedRows, T> transaction) {
+                if (releasesNextWrite != null) {
+                    time.when(releasesNextWrite, 5, () -> {
+                        var unused = apply(instance, transaction);
+                    });
+                    releasesNextWrite = null;
+                    throw failure(instance);
+                }
                 if (time.now() < unreliableUntil && !isAway(instance) && world.random.nextInt(3) == 0) {
                     int millis = world.random.nextInt(world.any(List.of(5, 500, 10_000)));
                     lateUntil = Math.max(lateUntil, time.now() + millis);

@@ -152,6 +152,9 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
                 "%s saves roster %d from %s to %s in epoch %d: %s",
                 instance, id.key(), each.from(), each.to(), epoch, outcome));
         world.saves.committed(before, rows);
+        if (outcome instanceof FencedTable.Committed) {
+            checkpoints.forEach((id, each) -> world.saves.markMoved(id.key(), each.to(), epoch));
+        }
         return outcome;
     }
 

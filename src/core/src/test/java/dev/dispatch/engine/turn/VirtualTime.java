@@ -136,12 +136,12 @@ final class VirtualTime {
         }
     }
 
-    /** Checks a condition ten times a second, and runs an action when it holds. The action must not block. */
-    void when(BooleanSupplier condition, Runnable action) {
+    /** Checks a condition at an interval, and runs an action when it holds. The action must not block. */
+    void when(BooleanSupplier condition, long intervalMillis, Runnable action) {
         if (condition.getAsBoolean()) {
             action.run();
         } else {
-            briefly(100, () -> when(condition, action));
+            briefly(intervalMillis, () -> when(condition, intervalMillis, action));
         }
     }
 
@@ -174,7 +174,7 @@ final class VirtualTime {
 
     void sleepUntil(BooleanSupplier condition) {
         if (!condition.getAsBoolean()) {
-            await(wake -> when(condition, wake));
+            await(wake -> when(condition, 100, wake));
         }
     }
 

@@ -68,6 +68,7 @@ final class WorkerSimulation {
     boolean haveFaultsEnded;
     boolean hasRecovered;
 
+    private final @Nullable FaultScript script;
     private final @Nullable Consumer<String> trace;
     private final Map<Role, List<SimulatedClient>> calls = new EnumMap<>(Role.class);
     private boolean isQuiet;
@@ -75,8 +76,14 @@ final class WorkerSimulation {
     private int hosts;
 
     WorkerSimulation(long seed, PlantedBug bug, @Nullable Consumer<String> trace) {
+        this(seed, bug, null, trace);
+    }
+
+    /** Without a script, the seed chooses the scenario and the faults. */
+    WorkerSimulation(long seed, PlantedBug bug, @Nullable FaultScript script, @Nullable Consumer<String> trace) {
+        this.script = script;
         this.random = new SplittableRandom(seed);
-        this.scenario = Scenario.of(random);
+        this.scenario = script == null ? Scenario.of(random) : script.scenario();
         this.bug = bug;
         this.trace = trace;
         IntStream.range(0, scenario.rosters()).forEach(keys::add);
@@ -136,6 +143,17 @@ final class WorkerSimulation {
     }
 
     private void injectFaults() {
+        if (script == null) {
+            injectRandomFaults();
+        } else {
+            script.run(this);
+        }
+        time.sleepUntil(faults::haveEnded);
+        haveFaultsEnded = true;
+        log("the faults have ended");
+    }
+
+    private void injectRandomFaults() {
         int pauseMillis = any(List.of(500, 3_000, 8_000));
         for (int left = scenario.hasOneFault() ? 1 : random.nextInt(2, 9); left > 0; left--) {
             IntStream.range(0, random.nextInt(6)).forEach(call -> callSoon());
@@ -143,9 +161,6 @@ final class WorkerSimulation {
             faults.inject(any(scenario.faults()));
             time.sleep(left > 1 ? random.nextInt(pauseMillis) : 0);
         }
-        time.sleepUntil(faults::haveEnded);
-        haveFaultsEnded = true;
-        log("the faults have ended");
     }
 
     private void recover() {
@@ -204,7 +219,7 @@ final class WorkerSimulation {
         });
     }
 
-    private void callSoon() {
+    void callSoon() {
         time.after(random.nextInt(100), () -> {
             if (!isQuiet) {
                 call(any(METHODS), any(scenario.roles()));
@@ -213,7 +228,7 @@ final class WorkerSimulation {
     }
 
     /** One call for a name at a time, so that the calls of a name have an order. */
-    private void call(Method method, Role role) {
+    void call(Method method, Role role) {
         List<SimulatedInstance> callers =
                 instances.stream().filter(SimulatedInstance::isAwake).toList();
         if (!isCalled(role) && !callers.isEmpty()) {
@@ -256,7 +271,7 @@ final class WorkerSimulation {
     }
 
     /** The replicas of all members that take themselves for the owner. Without a split, there is one at most. */
-    private Stream<SimulatedReplica> owned(int key) {
+    Stream<SimulatedReplica> owned(int key) {
         return instances.stream()
                 .map(instance -> instance.member)
                 .filter(member -> member.view.owner(key) == member)

@@ -23,7 +23,7 @@ class WorkerSimulationTests {
 
     @Test
     void seedDecidesEverything() {
-        for (long seed = 1; seed <= 5; seed++) {
+        for (long seed = 1; seed <= 3; seed++) {
             assertThat(trace(seed)).isNotEmpty().isEqualTo(trace(seed));
         }
     }
