@@ -83,7 +83,7 @@ public record Causes(List<Throwable> chain) {
      * Returns the types and frames, without the messages, which differ between workers. Leaves out the frames that call a turn, and the middle of a
      * long chain.
      */
-    String stackTrace() {
+    public String stackTrace() {
         StringBuilder text = new StringBuilder();
         Set<StackTraceElement> shown = new HashSet<>();
         for (int depth = 0; depth < chain.size(); depth++) {

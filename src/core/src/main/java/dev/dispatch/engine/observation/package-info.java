@@ -1,4 +1,4 @@
-/** Reports failed turns to the log and the console, carries traces from callers to turns, and describes the health of the store. */
+/** Describes and logs failed turns, carries traces from callers to turns, and describes the health of the store. */
 @NullMarked
 package dev.dispatch.engine.observation;
 

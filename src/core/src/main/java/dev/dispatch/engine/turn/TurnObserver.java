@@ -2,7 +2,6 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.observation.Causes;
 import dev.dispatch.engine.observation.FailureLog;
-import dev.dispatch.engine.observation.StackTraces;
 import dev.dispatch.engine.observation.Traces;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;

@@ -1,6 +1,7 @@
-package dev.dispatch.engine.observation;
+package dev.dispatch.engine.turn;
 
 import com.hazelcast.map.IMap;
+import dev.dispatch.engine.observation.Causes;
 import dev.dispatch.worker.Workers;
 import java.util.HashSet;
 import java.util.Objects;
@@ -26,7 +27,7 @@ public final class StackTraces {
     private long minuteSince = System.nanoTime();
     private volatile @Nullable IMap<String, String> shared;
 
-    public StackTraces(String kind) {
+    StackTraces(String kind) {
         this.kind = kind;
     }
 
@@ -36,7 +37,7 @@ public final class StackTraces {
     }
 
     /** Shares the stack trace of a failure, best effort. Does not block. */
-    public void add(Causes causes) {
+    void add(Causes causes) {
         IMap<String, String> map = shared;
         int fingerprint = causes.fingerprint();
         if (map != null && admits(fingerprint)) {
