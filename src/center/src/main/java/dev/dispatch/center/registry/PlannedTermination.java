@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param count number of selected workers when it was planned
  */
 public record PlannedTermination(UUID id, WorkerSelection selection, int count, Instant dueAt, State state) {
-    /** Accepts a state that only newer centers know: they execute the plan. */
+    /** Accepts a state that only newer centers know. Those centers execute the plan. */
     public PlannedTermination {
         state = Objects.requireNonNullElse(state, State.DONE);
     }
@@ -41,7 +41,7 @@ public record PlannedTermination(UUID id, WorkerSelection selection, int count, 
                 .orElse(null);
     }
 
-    /** The one with the later state, of two replicas of a plan. */
+    /** Merges two replicas of a plan: the later state wins. */
     public static PlannedTermination later(PlannedTermination a, PlannedTermination b) {
         return a.state.compareTo(b.state) < 0 ? b : a;
     }

@@ -9,7 +9,7 @@ import java.util.function.IntToLongFunction;
 final class HeroColumns extends WorkerColumns {
     final StateType<?> type;
 
-    /** What {@link TurnRandom} needs of name and enlistment, because looking at a name costs more than the rest of a turn. */
+    /** The cached {@link TurnRandom#seed} of each hero, because reading a name costs more than the rest of a turn. */
     long[] seed = {};
 
     /** The states, one after the other; each has {@link StateType#width} numbers. */
@@ -31,7 +31,7 @@ final class HeroColumns extends WorkerColumns {
         type.write(state, states, slot * type.width());
     }
 
-    /** After the other columns are loaded. */
+    /** Must be called after the other columns are loaded. */
     void loadStates(int[] loaded) {
         states = loaded;
         seed = new long[size()];
@@ -63,10 +63,10 @@ final class HeroColumns extends WorkerColumns {
     }
 
     @Override
-    protected IntToLongFunction numbers(String key) {
+    protected IntToLongFunction sortValues(String key) {
         int place = List.copyOf(type.sortKeys().numbers().keySet()).indexOf(key);
         int width = type.width();
         // the components come first, in the order of the row
-        return 0 <= place && place < width ? slot -> states[slot * width + place] : super.numbers(key);
+        return 0 <= place && place < width ? slot -> states[slot * width + place] : super.sortValues(key);
     }
 }

@@ -31,10 +31,10 @@ public final class HeroRoster extends Roster {
         this.heroes = heroes;
     }
 
-    /** See {@link #listChangesFrom}. */
+    /** See {@link #enableWriteBehind}. */
     public static HeroRoster stored(StateType<?> states, long position) {
         HeroRoster roster = new HeroRoster(states);
-        roster.listChangesFrom(position);
+        roster.enableWriteBehind(position);
         return roster;
     }
 
@@ -77,14 +77,17 @@ public final class HeroRoster extends Roster {
     }
 
     /**
-     * Takes due turns, at most one per worker; a worker with several overdue turns takes the next one in the next beat. If {@code
-     * here} is another center than before, the roster moves there. Without {@code members} it does nothing then: a center gives them
-     * until one of its beats is answered, and again if it finds that it is not the home.
+     * Takes the due turns, at most one for each hero. A hero with several overdue turns takes the next one in the next
+     * beat.
      *
-     * <p>An exception becomes part of the report, next to the turns before it: otherwise one roster would fail the beat of all. All
-     * replicas stop at the same place. Due turns are retried a second later.
+     * <p>If the beat comes from a new center, the roster moves there. That needs {@code members}; without them, the
+     * beat does nothing. A center sends them until one of its beats is answered, and again when it finds that it is
+     * not the home.
      *
-     * @param here the center that sends the beat, and owns the roster; {@code since} is the time of the beat
+     * <p>An exception ends the beat and becomes part of the report, so that one roster does not fail the beats of the
+     * others. All replicas stop at the same turn. The due turns are retried a second later.
+     *
+     * @param here the center that sends the beat and owns the roster; {@code since} is the time of the beat
      * @param members determines the reason for a move; null if the roster is expected to be at home
      */
     public TurnReport takeTurns(Placement here, @Nullable MembershipView members, Kind<?> kind) {

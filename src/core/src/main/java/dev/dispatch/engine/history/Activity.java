@@ -53,23 +53,26 @@ public final class Activity {
         return rows.clone();
     }
 
-    public void ended(boolean isFailure, long now) {
+    public void recordResult(boolean isFailure, long now) {
         int row = row(minute(now));
         rows[row + (isFailure ? FAILURES : TURNS)]++;
     }
 
-    /** Notes a turn that begins now, or is still waiting. Only the latter is in the backlog of the present minute. */
-    public void waited(long dueSince, long now, boolean isWaiting) {
+    /**
+     * Records the wait of a turn that begins now or is still waiting. Only a waiting turn counts in the backlog of the
+     * present minute.
+     */
+    public void recordWait(long dueSince, long now, boolean isWaiting) {
         long present = minute(now);
-        late(present, now - dueSince, isWaiting ? 1 : 0);
+        recordLateness(present, now - dueSince, isWaiting ? 1 : 0);
         for (long minute = Math.max(minute(dueSince + OVERDUE_MILLIS), present - MINUTES + 1);
                 minute < present;
                 minute++) {
-            late(minute, (minute + 1) * MINUTE_MILLIS - dueSince, 1);
+            recordLateness(minute, (minute + 1) * MINUTE_MILLIS - dueSince, 1);
         }
     }
 
-    private void late(long minute, long millis, int backlog) {
+    private void recordLateness(long minute, long millis, int backlog) {
         int row = row(minute);
         rows[row + LATENESS] = (int) Math.min(Integer.MAX_VALUE, Math.max(rows[row + LATENESS], millis));
         rows[row + BACKLOG] += backlog;

@@ -8,19 +8,22 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The failing workers that have one cause. The upper half of a cause tells the place: the types and frames of the exceptions. The lower half
- * tells the pattern of the message, or is zero for all patterns of that place.
+ * The failing workers that have the same cause. A cause consists of two hashes. Its upper 32 bits identify the place
+ * of the failure: the types and stack frames of the exceptions. Its lower 32 bits identify the pattern of the message,
+ * or are zero for all messages of that place.
  *
- * @param worker the one that has failed last, with its {@code message}
- * @param since when the first of them began to fail, in epoch milliseconds, as is {@code lastAt}
+ * @param worker the worker that failed last
+ * @param message the failure of that worker
+ * @param since when the first of the workers began to fail, in epoch milliseconds
+ * @param lastAt the time of the last failure, in epoch milliseconds
  */
 public record FailureGroup(long cause, long workers, String worker, String message, long since, long lastAt) {
-    /** With more patterns, the messages of a place differ in data, and not in their cause. */
+    /** A place with more patterns becomes one group, because its messages probably differ only in their data. */
     private static final int MAX_PATTERNS = 5;
 
     private static final int MAX_GROUPS = 20;
 
-    /** Words with numbers, addresses or paths. A status of HTTP is no data. */
+    /** Matches the words that a pattern leaves out: numbers, addresses and paths, but not HTTP status codes. */
     private static final Pattern DATA = Pattern.compile("(?!\\W*[45]\\d\\d\\W*$).*[\\d@/].*");
 
     private static final Pattern PUNCTUATION = Pattern.compile("^\\p{Punct}+|\\p{Punct}+$");
@@ -28,7 +31,10 @@ public record FailureGroup(long cause, long workers, String worker, String messa
     private static final Comparator<FailureGroup> LARGEST_FIRST =
             Comparator.comparingLong(FailureGroup::workers).reversed().thenComparingLong(FailureGroup::cause);
 
-    /** The cause of a worker's failure at a place, which is 0 if it is unknown. Never zero in its lower half. */
+    /**
+     * Computes the cause of a failure; {@code place} is 0 if it is unknown. The lower 32 bits of the result are never
+     * zero.
+     */
     public static long cause(int place, String message, String worker) {
         int pattern = 0;
         for (String word : message.split(" ", -1)) {

@@ -6,13 +6,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last attempts of a worker, as a list that begins with the latest one. Immutable. Equal texts are shared between all workers.
+ * The last attempts of a worker, as an immutable linked list that begins with the latest. A node is called a line.
+ * Equal texts are shared between all workers.
  *
  * @param at when the attempt began, in epoch milliseconds
- * @param count how many attempts in a row this line stands for; the other components are those of the last one
- * @param host of the instance
- * @param message the beginning of that of a failure; null for other outcomes
- * @param trace the id of its trace; null if none is kept
+ * @param count how many attempts in a row this line stands for; the other components describe the last of them
+ * @param host where the attempt ran
+ * @param message the beginning of the failure's message; null for other outcomes
+ * @param trace the id of the attempt's trace; null if none is kept
  */
 public record History(
         long at,
@@ -30,11 +31,11 @@ public record History(
     private static final int MAX_MESSAGE = 200;
     private static final int FIELDS = 7;
 
-    /** Turns that follow each other faster are counted, and not listed. */
+    /** Successful turns that are less than this time apart share one line. */
     private static final long FREQUENT_MILLIS = 50_000;
 
-    /** Of a failing worker, with {@link Room#LITTLE}. */
-    private static final int LINES_WITHOUT_ROOM = 3;
+    /** How many lines a failing worker keeps with {@link Room#MINIMAL}. */
+    private static final int MINIMAL_LINES = 3;
 
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}]");
 
@@ -47,14 +48,14 @@ public record History(
         LOST
     }
 
-    /** How much a roster can keep of each worker. */
+    /** The level of detail that a roster can afford for each history. */
     public enum Room {
         /** Each attempt that is not frequent. */
         ALL,
         /** Failures, and the counts of the turns between them. */
         FAILURES,
         /** The latest failures, until a turn succeeds. */
-        LITTLE
+        MINIMAL
     }
 
     /** A line for one attempt. */
@@ -68,15 +69,17 @@ public record History(
         return CONTROL.matcher(start).replaceAll(" ").intern();
     }
 
-    /** Puts this line before a history. */
-    public History after(@Nullable History before, Room room) {
+    /**
+     * Returns a history with this line as its latest. Older lines are combined or dropped to fit the level of detail.
+     */
+    public History after(@Nullable History before, Room detail) {
         boolean isSuccess = outcome == Outcome.COMPLETED || outcome == Outcome.FINISHED;
         boolean isCounted = before != null
                 && outcome == Outcome.COMPLETED
                 && before.outcome == Outcome.COMPLETED
-                && (room != Room.ALL || at - before.at < FREQUENT_MILLIS);
+                && (detail != Room.ALL || at - before.at < FREQUENT_MILLIS);
         History rest = before != null && isCounted ? before.earlier : before;
-        int lines = room != Room.LITTLE ? MAX_LINES : outcome == Outcome.COMPLETED ? 1 : LINES_WITHOUT_ROOM;
+        int lines = detail != Room.MINIMAL ? MAX_LINES : outcome == Outcome.COMPLETED ? 1 : MINIMAL_LINES;
         return new History(
                 at,
                 tookMillis,
@@ -84,7 +87,7 @@ public record History(
                 before != null && isCounted ? Math.max(before.count, before.count + 1) : 1,
                 host,
                 message,
-                isSuccess && room != Room.ALL ? null : trace,
+                isSuccess && detail != Room.ALL ? null : trace,
                 rest == null ? null : rest.first(lines - 1));
     }
 
@@ -99,12 +102,12 @@ public record History(
         return new History(at, tookMillis, outcome, count, host, message, trace, rest);
     }
 
-    /** The same line with other numbers. */
+    /** This history with another time, duration and count in its latest line. */
     public History with(long otherAt, int otherMillis, int otherCount) {
         return new History(otherAt, otherMillis, outcome, otherCount, host, message, trace, earlier);
     }
 
-    /** Whether another line differs only in its numbers. */
+    /** Whether another history differs only in the time, duration and count of its latest line. */
     public boolean isLike(History other) {
         return outcome == other.outcome
                 && host.equals(other.host)

@@ -4,9 +4,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What a roster tells the console.
+ * The figures of one roster for the console.
  *
- * @param activity see {@link Activity#rows}; with the turns that still wait
+ * @param activity the {@link Activity#rows}, including the turns that are still waiting
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record Survey(int workers, int paused, int running, int overdue, List<FailureGroup> causes, int[] activity) {

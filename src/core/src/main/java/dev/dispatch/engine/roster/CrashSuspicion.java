@@ -29,8 +29,8 @@ final class CrashSuspicion {
     static void countCrash(WorkerEntry entry, EntryBuilder next, long now) {
         next.losses = entry.losses() + 1;
         if (entry.isSuspect()) {
-            String reason = "Paused, as an instance ended or ran out of memory during this turn, %d times in a row"
-                    .formatted(next.losses);
+            String reason = "Paused, as an instance ended or ran out of memory during this turn, " + next.losses
+                    + " times in a row";
             next.paused = true;
             next.failure = Failure.ofRunningAttempt(entry, reason, 0, now);
         } else if (next.losses == CRASHES_OF_A_SUSPECT) {

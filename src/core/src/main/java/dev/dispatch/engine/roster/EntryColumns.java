@@ -45,7 +45,7 @@ final class EntryColumns extends WorkerColumns {
         return entries.getIfUnpacked(slot);
     }
 
-    /** Must also follow each change of {@link #nextTurnAt}. */
+    /** Stores an entry and updates the indexes. {@link #nextTurnAt} must be set before. */
     void set(int slot, WorkerEntry entry) {
         write(slot, entry);
         deadlines.update(slot);
@@ -66,13 +66,13 @@ final class EntryColumns extends WorkerColumns {
         if (size() <= MAX_DETAILED) {
             return History.Room.ALL;
         }
-        return earlierLines() < MAX_EARLIER_LINES ? History.Room.FAILURES : History.Room.LITTLE;
+        return earlierLines() < MAX_EARLIER_LINES ? History.Room.FAILURES : History.Room.MINIMAL;
     }
 
-    /** All keys of a worker that only sleeps are zero. */
+    /** All sort keys of a packed worker are zero. */
     @Override
-    protected IntToLongFunction numbers(String key) {
-        IntToLongFunction ofEntry = super.numbers(key);
+    protected IntToLongFunction sortValues(String key) {
+        IntToLongFunction ofEntry = super.sortValues(key);
         return slot -> entryIfUnpacked(slot) == null ? 0 : ofEntry.applyAsLong(slot);
     }
 
@@ -102,7 +102,7 @@ final class EntryColumns extends WorkerColumns {
         return Math.max(dueAt(slot), entries.version(slot));
     }
 
-    /** When the next attempt may begin; {@link Roster#NEVER} if that depends on something else than time. */
+    /** When the next attempt may begin; {@link Roster#NEVER} for a running or paused worker, and for an unused slot. */
     private long dueAt(int slot) {
         if (slot >= size()) {
             return Roster.NEVER;

@@ -6,15 +6,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process tells a {@link WorkerRoster}, in exchange for due turns.
+ * One round trip from a turn loop to a {@link WorkerRoster}. The loop delivers the results of attempts, and gets due
+ * turns in exchange.
  *
- * @param here the member of the process, now
- * @param host of the process
- * @param request null if the roster does not live there: a former home only delivers its last results
- * @param firstToken of the attempts that begin now; higher than in all earlier exchanges of the process
- * @param running the tokens of attempts without a result yet
- * @param epoch a stored roster hands out turns only if it {@linkplain SaveLog#isComparedIn was compared} in this epoch or later
- * @param isStopping whether the process stops gracefully, and no longer waits for its running attempts. Their loss then counts as no crash
+ * @param here the sending member, with the present time
+ * @param process the sending process, which keeps its id when its member rejoins
+ * @param host the host name of the sender, for histories
+ * @param request null if the roster has moved away, so that the sender only delivers its last results
+ * @param firstToken the token of the first attempt that is handed out; higher than all earlier tokens of the process
+ * @param running the tokens of the sender's attempts that have no result yet
+ * @param epoch a roster with a store hands out turns only if it {@linkplain SaveLog#isComparedIn was compared} in this
+ *     epoch or later
+ * @param isStopping whether the process stops gracefully, and no longer waits for its attempts. Their loss then does
+ *     not count as a crash
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record Exchange(
@@ -31,7 +35,7 @@ public record Exchange(
         host = host.intern(); // each history refers to it
     }
 
-    /** An exchange of a process that goes on. */
+    /** An exchange of a process that is not stopping. */
     public Exchange(
             Placement here,
             UUID process,
@@ -55,14 +59,14 @@ public record Exchange(
     }
 
     /**
-     * The home of a roster asks for due turns.
+     * The home's request for due turns.
      *
-     * @param processes those of the cluster; attempts at others are lost
+     * @param processes the processes in the cluster; the attempts of all other processes are lost
      * @param isOutnumbered whether the home may be on the smaller side of a split
-     * @param limit how many turns it can take
-     * @param takesSuspect whether one of them may be {@linkplain WorkerEntry#isSuspect suspect}
-     * @param awaitsStore whether a turn begins only when the store has the state before it
-     * @param awaitsCalls whether a turn waits for the store together with the call that has set its state
+     * @param limit how many turns the home can take
+     * @param takesSuspect whether one of these turns may be that of a {@linkplain CrashSuspicion suspect}
+     * @param awaitsStore whether each turn waits until the store has the state that the turn starts from
+     * @param awaitsCalls whether a turn waits while the call that has set its state waits for the store
      */
     public record Request(
             Set<UUID> processes,
@@ -97,7 +101,7 @@ public record Exchange(
         }
     }
 
-    /** Hears what happens to a roster between two exchanges of its home. Runs on the partition thread, so it must not block. */
+    /** Listens to a roster between two exchanges of its home. Runs on the partition thread, so it must not block. */
     public interface Watcher {
         /** A turn is due at this time, earlier than the last answer or call said. */
         void dueAt(long time);

@@ -13,11 +13,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps 18 bytes of each: a hash of the name, the time of enlistment, and the minute of the end. The turns read as 0.
+ * Keeps 18 bytes of each tombstone: a hash of the name, the time of enlistment, and the minute of the end. The turns
+ * read as 0.
  *
- * <p>The hash has 72 bits of SHA-256. If a living worker has the hash of a tombstone, and did not enlist later, a merge removes it. With two
- * million workers and full rosters, the chance is 3 in 10^11 for a merge. A name that hits one of them takes some 10^17 tries to find;
- * two new names that hit each other take 10^12, and endanger only themselves.
+ * <p>The hash has 72 bits of SHA-256. A collision makes a merge remove a living worker, unless that worker enlisted
+ * later than the ended one. With two million workers and full tables, the chance is 3 in 10^11 for each merge. Finding
+ * a name that collides with an existing one takes some 10^17 tries. Finding two new names that collide takes 10^12,
+ * and endangers only these two workers.
  */
 final class HashedTombstoneTable implements TombstoneTable {
     /**

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.roster;
 
 /**
- * Until when the next attempt of a worker waits, for each reason. The end of one hold leaves the others in place. Times are in epoch
- * milliseconds, and 0 is no hold.
+ * The times before which a worker begins no attempt, one for each reason. Times are in epoch milliseconds, and 0 means
+ * no hold.
  *
- * @param update a caller retries an update that the roster has refused
- * @param outbox a committed change is not applied yet
- * @param restart the instances that the worker may have crashed start again
+ * @param update lets a caller retry an update that the roster has refused
+ * @param outbox lets the relay apply the worker's rows of the outbox first
+ * @param restart lets the instances restart that the worker may have crashed
  */
 public record Holds(long update, long outbox, long restart) {
     public static final Holds NONE = new Holds(0, 0, 0);

@@ -1,10 +1,11 @@
 package dev.dispatch.engine.roster;
 
 /**
- * A point in the history of a roster. Two copies with the same mark have had the same changes.
+ * The version of a whole roster, which the store checks in each save. Two replicas with the same mark have had the
+ * same changes.
  *
  * @param number rises with each change
- * @param hash is chained over the changes, so it tells a copy that has missed one
+ * @param hash is chained over all changes, so it differs if a replica has missed one
  */
 public record Mark(long number, long hash) {
 

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps names, turns and exact times, the oldest first. All replicas have the same order. */
+/** Keeps each tombstone with its name, turns and exact times, the oldest first. All replicas have the same order. */
 final class NamedTombstoneTable implements TombstoneTable {
     /** Bounds the memory: 53 rosters x 32,768 x some 150 bytes = 260 MB per cause and replica. */
     private static final int CAPACITY = 32_768;
@@ -48,7 +48,7 @@ final class NamedTombstoneTable implements TombstoneTable {
         latestAt = Math.max(latestAt, named.latestAt);
     }
 
-    /** Also drops the eldest of too many. */
+    /** Also drops the oldest tombstones while the table is over its capacity. */
     @Override
     public void expire(long now) {
         if (!entries.isEmpty()) {

@@ -18,7 +18,7 @@ final class PlacementHistory {
     private final List<Placement> placements = new ArrayList<>();
     private int epoch;
 
-    /** The history with more moves; at equal numbers, an order decides that is the same everywhere. */
+    /** The history with more moves. Ties are broken in the same way on all replicas. */
     static PlacementHistory latest(PlacementHistory a, PlacementHistory b) {
         return ORDER.compare(a, b) < 0 ? b : a;
     }
@@ -28,7 +28,7 @@ final class PlacementHistory {
         return epoch;
     }
 
-    /** The latest last; empty until the roster has a home. */
+    /** The oldest comes first. Empty until the roster has a home. */
     List<Placement> all() {
         return List.copyOf(placements);
     }

@@ -12,14 +12,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The workers of one partition, which live and move together, with placements to fence a former home, processed
- * commands to deduplicate retries, and tombstones for merges. A subclass says how turns are taken.
+ * The workers of one kind in one partition, which are replicated and moved together. A subclass says how they take
+ * turns.
  *
- * <p>Every change is a deterministic function of the roster and the arguments, so replicas that replay the same changes are
- * equal. Not thread-safe: a roster is confined to its partition thread.
+ * <p>Besides its workers, a roster keeps its {@link PlacementHistory}, its {@link ProcessedCommands} to deduplicate
+ * retries, and {@link Tombstones} for merges. Its <em>home</em> is the member of its latest placement. The owner of
+ * the partition becomes the home when it first asks for due turns.
+ *
+ * <p>Every change is a deterministic function of the roster and the arguments, so replicas that replay the same
+ * changes are equal. Not thread-safe: a roster is confined to its partition thread.
  */
 public abstract class Roster {
-    /** The deadline of a roster without workers. */
+    /** The deadline of something that is never due. */
     public static final long NEVER = Long.MAX_VALUE;
 
     private final WorkerColumns workers;
@@ -27,8 +31,10 @@ public abstract class Roster {
     private final Tombstones tombstones;
     private final ProcessedCommands processed = new ProcessedCommands();
 
-    /** Only centers with a store have it. An application has a {@link SaveLog}. */
-    private @Nullable ChangeLog changes;
+    /**
+     * Null unless this is the roster of a center with a store. An application's roster has a {@code SaveLog} instead.
+     */
+    private @Nullable WriteBehindLog changes;
 
     /**
      * A part of a query's result.
@@ -96,15 +102,19 @@ public abstract class Roster {
     }
 
     /**
-     * Lists the changes of a new roster from now on, which are to be saved in a store.
+     * Starts to record the changes of a new roster in a {@link WriteBehindLog}.
      *
-     * @param position where positions of changes start; higher than any position of an earlier roster of the same workers
+     * @param position the first position, which must be higher than any position of an earlier roster of the same
+     *     workers
      */
-    public void listChangesFrom(long position) {
-        changes = new ChangeLog(position);
+    public void enableWriteBehind(long position) {
+        changes = new WriteBehindLog(position);
     }
 
-    /** Adds a worker from the store, which must be the latest of its name. Those that ended first must come first. */
+    /**
+     * Adds a worker from the store. It must be the latest worker of its name. Ended workers must be added in the order
+     * of their ends.
+     */
     public void restore(WorkerSnapshot worker) {
         if (worker.lives()) {
             workers.add(worker, epoch());
@@ -133,10 +143,10 @@ public abstract class Roster {
     }
 
     /**
-     * Records that the store has all changes before a position, and returns whether this was recorded. Ignored unless the roster is
-     * at home where it was saved: a former home may have seen other changes at the same positions.
+     * Records that the store has all changes before a position. Does nothing and returns false if {@code home} is no
+     * longer the home, because a former home may have seen other changes at the same positions.
      *
-     * @param all whether all workers of the roster were saved, and not only changed ones
+     * @param all whether all workers of the roster were saved, and not only the changed ones
      */
     public boolean markSaved(UUID home, long position, boolean all) {
         if (changes == null || !isAt(home)) {
@@ -162,7 +172,7 @@ public abstract class Roster {
         return slot == NameIndex.ABSENT ? null : workers.asStored(slot);
     }
 
-    /** How often the roster has moved. */
+    /** How often the roster has moved. This is not the epoch of the member list. */
     public int epoch() {
         return placements.epoch();
     }
@@ -177,7 +187,7 @@ public abstract class Roster {
         return isAt(member);
     }
 
-    /** The last placements, the latest last; empty until it has a home. */
+    /** The recent placements, the oldest first; empty until the roster has a home. */
     public List<Placement> placements() {
         return placements.all();
     }
@@ -201,9 +211,13 @@ public abstract class Roster {
         return processed.bytes() + tombstones.bytes();
     }
 
-    /** Enlists workers whose name is free, and returns how many. A repeated command changes nothing and returns the same. */
+    /**
+     * Enlists the workers whose names are free, and returns their number. Idempotent for each command id.
+     *
+     * @param newWorker creates a worker from its name and its time of enlistment
+     */
     public final int enlistAbsent(
-            UUID command, Collection<String> names, long now, BiFunction<String, Long, WorkerSnapshot> newcomer) {
+            UUID command, Collection<String> names, long now, BiFunction<String, Long, WorkerSnapshot> newWorker) {
         Integer answer = processed.answerTo(command, now);
         if (answer != null) {
             return answer;
@@ -212,9 +226,9 @@ public abstract class Roster {
         int enlisted = 0;
         for (String name : names) {
             if (workers.find(name) == NameIndex.ABSENT) {
-                // after the last namesake, whose tombstone would otherwise apply to the new worker
+                // Later than the last worker of this name, whose tombstone would otherwise apply to the new worker
                 long at = Math.max(now, 1 + tombstones.lastEnlistedAt(name));
-                workers.add(newcomer.apply(name, at), epoch());
+                workers.add(newWorker.apply(name, at), epoch());
                 recordEnlistment(name);
                 enlisted++;
             }
@@ -222,7 +236,7 @@ public abstract class Roster {
         return processed.record(command, enlisted, now);
     }
 
-    /** Keeps the answers to these commands for as long as if they were executed now, and returns the sum of the answers. */
+    /** Restarts the retention of the answers to these commands, and returns the sum of the answers. */
     public int renew(List<UUID> commands, long now) {
         return commands.stream()
                 .mapToInt(command -> processed.renew(command, now))
@@ -276,7 +290,7 @@ public abstract class Roster {
         }
     }
 
-    /** Drops tombstones and answers whose time is over. */
+    /** Drops the tombstones and processed commands that have expired. */
     public final void expire(long now) {
         tombstones.expire(now);
         processed.expire(now);
@@ -288,8 +302,8 @@ public abstract class Roster {
     }
 
     /**
-     * When the roster needs attention next, in epoch milliseconds: at the next turn or, without workers, when tombstones or answers expire;
-     * {@link #NEVER} if there are none.
+     * When the next turn is due, in epoch milliseconds. An empty roster is due when it has expired tombstones or
+     * commands to drop, or else {@link #NEVER}.
      */
     public long nextDueAt() {
         long next = workers.size() > 0 ? NEVER : Math.min(tombstones.nextExpiry(), processed.lastExpiry());
@@ -310,9 +324,9 @@ public abstract class Roster {
     }
 
     /**
-     * Merges the two sides of a split brain. Of two workers of one name, the one that enlisted later replaces the other. A worker that
-     * ended on one side is gone; else its later state wins. The epoch decides where the
-     * roster lives, but nothing about workers.
+     * Merges the two sides of a split brain into a new roster. A worker that has ended on either side is gone. Of two
+     * different workers with one name, the one that enlisted later wins. Of two states of one worker, the later state
+     * wins. The side that has moved more often decides only where the roster lives.
      *
      * <p>Commutative, associative and idempotent, because each part takes the maximum of a total order.
      */
@@ -337,7 +351,7 @@ public abstract class Roster {
             tombstones.addAll(side.tombstones);
             processed.addAll(side.processed.rows().stream());
         }
-        changes = ChangeLog.merge(a.changes, b.changes);
+        changes = WriteBehindLog.merge(a.changes, b.changes);
         addLiving(a);
         addLiving(b);
     }
@@ -387,7 +401,7 @@ public abstract class Roster {
         workers.load(snapshot);
         load(Tombstone.Cause.TERMINATED, snapshot.terminated());
         processed.load(snapshot.commands(), snapshot.commandsAt(), snapshot.answers());
-        changes = ChangeLog.of(snapshot.changes());
+        changes = WriteBehindLog.of(snapshot.changes());
     }
 
     protected final void load(Tombstone.Cause cause, TombstoneColumns columns) {

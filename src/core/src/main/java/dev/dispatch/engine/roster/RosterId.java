@@ -3,7 +3,7 @@ package dev.dispatch.engine.roster;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A roster among those of all kinds, in the order of the primary key of its table. */
+/** Identifies a roster by its kind and its key. Sorts like the primary key in the store. */
 public record RosterId(String kind, int key) implements Comparable<RosterId> {
     @Override
     public int compareTo(RosterId other) {

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * A copy of what all rosters have, as it is sent to another replica. All columns of workers have the same length. So have those of
  * commands, and those of each {@link TombstoneColumns}.
  *
- *
  * @param commandsAt when each command was executed, in epoch milliseconds
  * @param changes what the store does not have yet; null without a store
  */

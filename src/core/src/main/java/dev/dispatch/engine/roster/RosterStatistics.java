@@ -39,7 +39,7 @@ final class RosterStatistics {
 
     /** Records how long a due turn has waited for its attempt. */
     void recordWait(int slot, long now) {
-        activity.waited(workers.dueSince(slot), now, false);
+        activity.recordWait(workers.dueSince(slot), now, false);
     }
 
     /** Must precede a call's change of a worker. The change resets the wait, which would then be missing from past minutes. */
@@ -51,7 +51,7 @@ final class RosterStatistics {
     }
 
     void recordResult(Result result, long now) {
-        activity.ended(result.isFailure(), now);
+        activity.recordResult(result.isFailure(), now);
     }
 
     void recordEnd(WorkerSnapshot ended) {
@@ -78,7 +78,7 @@ final class RosterStatistics {
             paused += entry != null && entry.paused() ? 1 : 0;
             if (workers.isOverdue(slot, now)) {
                 overdue++;
-                withWaitingTurns.waited(workers.dueSince(slot), now, true);
+                withWaitingTurns.recordWait(workers.dueSince(slot), now, true);
             }
         }
         return new Survey(

@@ -10,29 +10,35 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store has of a {@link WorkerRoster}, and what it lacks. The log is replicated with the roster, so a new owner saves what the last one
- * did not.
+ * Tracks which changes of a {@link WorkerRoster} the store has, and which it lacks. The log is replicated with the
+ * roster, so a new owner saves what the last one did not. A change goes through three steps:
  *
- * <p>Each change moves the {@link Mark} of the roster. The store only ever gets the mark of a {@link Checkpoint}. So the marks of the open
- * checkpoints are enough to tell whether this copy has passed through the mark that the store has.
+ * <ol>
+ * <li>The change moves the {@link Mark} of the roster, and its worker is {@linkplain #queue queued}.
+ * <li>A {@linkplain #checkpoint checkpoint} collects the queued workers. The store gets them together with the mark.
+ * <li>The roster is {@linkplain #compare compared} with the stored mark, and forgets the changes up to that mark.
+ * </ol>
+ *
+ * <p>The store only ever gets the mark of a checkpoint. So the marks of the unconfirmed checkpoints are enough to tell
+ * whether this replica has all that the store has.
  */
 public final class SaveLog {
 
-    /** If so many ended workers are unsaved, the log forgets all names, and the next checkpoint is full. */
+    /** If more ended workers than this are unsaved, the log forgets all names, and the next checkpoint is full. */
     private static final int MAX_ENDS = 65_536;
 
-    /** Few enough that their rejection does not count as a failure of the whole store. */
+    /** Limits a retry of rejected workers, so that a new rejection does not look like a failure of the whole store. */
     private static final int MAX_RETRIED = 500;
 
     private static final long NOT_COMPARED = -1;
 
-    /** How the store relates to this copy. */
+    /** How the store relates to this replica. */
     public enum Comparison {
-        /** This copy has passed through the stored mark. */
+        /** This replica has had the stored mark, so it has all that the store has. */
         PASSED,
         /** The store has lost commits, so the next checkpoint is full. */
         WENT_BACK,
-        /** The store has changes that this copy lacks, so the roster must be loaded. */
+        /** The store has changes that this replica lacks, so the roster must be loaded. */
         DIVERGED,
         /** The roster was saved while the mark was read, so the mark tells nothing. */
         OUTDATED
@@ -92,7 +98,7 @@ public final class SaveLog {
 
     private long comparedIn = NOT_COMPARED;
 
-    /** The store needs a mark of at least this number. Frequent turns do not raise it. */
+    /** A save is needed until the stored mark has reached this number. Deferred changes do not raise it. */
     private long required;
 
     /** Checkpoints are full until the store has a mark of this number. */
@@ -105,7 +111,10 @@ public final class SaveLog {
 
     private final WaitingCallers callers = new WaitingCallers();
 
-    /** The log of a roster that is read from the store at a mark. {@code load} is random, so no other copy passes through the next marks. */
+    /**
+     * Creates the log of a roster that is loaded at a stored mark. {@code load} is random, so no other load produces
+     * the same marks.
+     */
     SaveLog(Mark stored, long load) {
         this.load = load;
         this.stored = stored;
@@ -152,7 +161,7 @@ public final class SaveLog {
         return stored;
     }
 
-    /** Whether this copy was found to have all that the store has, in this epoch of the member list or a later one. */
+    /** Whether this replica was found to have all that the store has, in this epoch of the member list or a later one. */
     public boolean isComparedIn(long epoch) {
         return comparedIn >= epoch;
     }
@@ -187,7 +196,7 @@ public final class SaveLog {
         required = mark.number();
     }
 
-    /** Has all living workers saved, and all other living rows ended. */
+    /** Makes the next checkpoint {@linkplain Checkpoint#isFull full}. */
     public void requireFullSave() {
         requireSave();
         fullFrom = mark.number();
@@ -200,7 +209,7 @@ public final class SaveLog {
         unsaved.queue(name, required, ended, isAwaited);
     }
 
-    /** Bounds the memory of a roster with so many living workers, such as in a long outage. */
+    /** Bounds the size of the log during a long outage. {@code workers} is the number of living workers. */
     void trim(int workers) {
         if (unsaved.queued().size() + unsaved.rejected().size() > workers + MAX_ENDS) {
             unsaved.clearForFullSave();
@@ -208,7 +217,7 @@ public final class SaveLog {
         }
     }
 
-    /** Whether the store may lack a listed change of a worker. */
+    /** Whether the store may lack a change of a worker. Deferred changes do not count. */
     boolean isUnsaved(String name) {
         return isFull() || unsaved.contains(name);
     }
@@ -222,14 +231,17 @@ public final class SaveLog {
         return receipts.containsKey(row);
     }
 
-    /** Has a row of the outbox deleted by the next save. */
+    /** Records an applied row of the outbox, which the next save deletes. */
     void addReceipt(Receipt row) {
         advance(row.id());
         required = mark.number();
         receipts.put(row, required);
     }
 
-    /** Has the next checkpoints acknowledge a call for these names, which has just run. Only the owner calls this method. */
+    /**
+     * Registers the caller of a command that has just run, so that the next save acknowledges it. Backups do not call
+     * this method.
+     */
     public void acknowledge(UUID process, long ticket, Supplier<Predicate<String>> names) {
         callers.add(process, ticket, mark.number(), names);
     }
@@ -242,7 +254,7 @@ public final class SaveLog {
         }
     }
 
-    /** Lists the workers again that were rejected first, because somebody may have mended the store. */
+    /** Queues the workers again that have been rejected for longest, because somebody may have repaired the store. */
     public void retryRejected(Roster roster) {
         for (Change change : unsaved.rejected().stream().limit(MAX_RETRIED).toList()) {
             queue(change.name(), change.ended(), false);

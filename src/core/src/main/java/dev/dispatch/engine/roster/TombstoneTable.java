@@ -19,16 +19,16 @@ sealed interface TombstoneTable permits NamedTombstoneTable, HashedTombstoneTabl
     @Nullable
     Tombstone find(String name);
 
-    /** Adds those of another replica, which is of the same class. */
+    /** Adds the tombstones of another replica's table, which must have the same class. */
     void addAll(TombstoneTable other);
 
-    /** Drops those whose time is over. Cheap if there are none. */
+    /** Drops the expired tombstones. Cheap if there are none. */
     void expire(long now);
 
     /** When all can be dropped, in epoch milliseconds; {@link Roster#NEVER} if there are none. */
     long lastExpiry();
 
-    /** Estimates their heap. */
+    /** Estimates the heap for this table. */
     long bytes();
 
     TombstoneColumns columns();

@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.function.IntToLongFunction;
 
 /**
- * Workers in arrays of primitives. A slot is a row. Slots are dense. A subclass adds the columns of the states.
+ * Holds the workers of a roster in memory, with one array for each field. A worker's index in these arrays is its
+ * <em>slot</em>. Slots have no gaps, so a removal changes the slot of another worker. A subclass adds the arrays for
+ * the states.
  */
 public abstract class WorkerColumns {
     private static final int MIN_LENGTH = 8;
@@ -37,15 +39,15 @@ public abstract class WorkerColumns {
     /** Whether another replica, of the same class, has a later state of the same worker. */
     protected abstract boolean isBehind(int slot, WorkerColumns other, int otherSlot);
 
-    /** Frees what a slot held that is no longer used. */
+    /** Drops the references of a slot that has become unused. */
     protected void clearState(int slot) {}
 
     protected boolean matches(int slot, WorkerQuery.Filter filter) {
         throw new UnsupportedOperationException("Only the workers of applications have filters");
     }
 
-    /** One of the {@link SortKeys} in each slot. */
-    protected IntToLongFunction numbers(String key) {
+    /** Returns a function from a slot to its value for one of the {@link SortKeys}. */
+    protected IntToLongFunction sortValues(String key) {
         return slot -> keys.number(key, state(slot));
     }
 
@@ -83,7 +85,10 @@ public abstract class WorkerColumns {
         copy(from, fromSlot, add(from.name[fromSlot], from.enlistedAt[fromSlot]));
     }
 
-    /** The worker of a slot, in a roster with this epoch that is at home since then. */
+    /**
+     * The worker of a slot. {@code epoch} counts the moves of the roster, and {@code homedAt} is the time of the last
+     * move.
+     */
     WorkerSnapshot snapshot(int slot, int epoch, long homedAt) {
         int moves = epoch - enlistedInEpoch[slot];
         return new WorkerSnapshot(
@@ -104,7 +109,7 @@ public abstract class WorkerColumns {
     }
 
     /** Removes a worker and moves the last one into its slot. */
-    void remove(int slot) {
+    public final void remove(int slot) {
         index.remove(slot, name);
         int last = size - 1;
         if (slot != last) {

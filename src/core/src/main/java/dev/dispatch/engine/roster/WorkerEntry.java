@@ -86,12 +86,12 @@ public record WorkerEntry(
     /**
      * The failed attempts of a turn.
      *
-     * @param attempts 0 once the turn is over
-     * @param dueAt the deadline of the turn, before that of its retries
-     * @param since when the first one failed
-     * @param at when the last one failed
-     * @param message of the last one
-     * @param cause see {@link FailureGroup}; 0 derives it from the message
+     * @param attempts how many have failed in a row; 0 after a successful turn or an update
+     * @param dueAt the original deadline of the turn, which retries do not change
+     * @param since when the first attempt failed
+     * @param at when the last attempt failed
+     * @param message why the last attempt failed
+     * @param cause see {@link FailureGroup}; if 0 is given, the cause is derived from the message
      */
     public record Failure(int attempts, long dueAt, long since, long at, String message, long cause) {
         public Failure {
@@ -140,9 +140,10 @@ public record WorkerEntry(
      * When a worker is due, and why. Times are in epoch milliseconds.
      *
      * @param at when its next turn is due; {@link Roster#NEVER} if none is
-     * @param schedule the fingerprint of the schedule that the worker had then; {@link #UNKNOWN} if an earlier version has stored it
-     * @param plannedAt the time that this schedule gave. It is later than {@code at} while an extra turn is due, and no real time if a turn has
-     *     chosen the deadline itself
+     * @param schedule the fingerprint of the worker's schedule when the deadline was set; {@link #UNKNOWN} if an
+     *     earlier version has stored the worker
+     * @param plannedAt the time that the schedule gave. It is later than {@code at} while an extra turn is due. If a
+     *     turn has chosen the deadline, it is only a placeholder that differs from {@code at}
      */
     public record Deadline(long at, long schedule, long plannedAt) {
         public static final long UNKNOWN = 0;
@@ -203,12 +204,15 @@ public record WorkerEntry(
         return Long.hashCode(version);
     }
 
-    /** Tells whether the worker has changed. The version alone does not: both sides of a split can reach the same one. */
+    /**
+     * The value that a compare-and-set checks. It includes the state, because both sides of a split can reach the same
+     * version.
+     */
     public long revision() {
         return version ^ ((long) Arrays.hashCode(state) << Integer.SIZE);
     }
 
-    /** Differs between two entries of a worker that the store would tell apart. Equal in all processes. */
+    /** A hash of this entry for the {@link Mark}, which is the same in all processes. */
     long fingerprint() {
         return Mark.mix(
                 Mark.mix(Mark.mix(version, checksumWith(state)), lastDueAt), 2L * failedAttempts() + (paused ? 1 : 0));
@@ -228,7 +232,7 @@ public record WorkerEntry(
         return failedAttempts() > 0;
     }
 
-    /** Whether its turn may be the reason that processes have ended. A process runs one such turn at a time. */
+    /** Whether this worker is suspected of crashing instances; see {@link CrashSuspicion}. */
     public boolean isSuspect() {
         return losses >= CrashSuspicion.CRASHES_OF_A_SUSPECT;
     }
@@ -243,7 +247,9 @@ public record WorkerEntry(
         return new Deadline(turnDueAt(dueAt), schedule, plannedAt);
     }
 
-    /** Since when an attempt with this deadline is late: not before the worker was enlisted, updated or resumed. */
+    /**
+     * The time from which an attempt with this deadline counts as late. That is never before the worker's last change.
+     */
     public long dueSince(long dueAt) {
         return Math.max(dueAt, version);
     }

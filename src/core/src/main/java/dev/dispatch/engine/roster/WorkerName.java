@@ -13,7 +13,7 @@ public record WorkerName(String value) {
     /** In code points. */
     public static final int MAX_LENGTH = 64;
 
-    /** Such as the no-break spaces of text that was copied from a web page. */
+    /** Matches all kinds of spaces, such as the no-break spaces in text that was copied from a web page. */
     private static final Pattern BLANKS = Pattern.compile("\\p{Zs}+");
 
     private static final String VISIBLE = "[^\\p{Cc}\\p{Cf}\\p{Cs}\\p{Z}]";
@@ -45,7 +45,10 @@ public record WorkerName(String value) {
         }
     }
 
-    /** Trims and normalizes a name, without a check. Keeps its blanks: workers of earlier versions may have others than spaces. */
+    /**
+     * Trims and normalizes a name, without validating it. Keeps inner blanks, because earlier versions allowed any
+     * kind of space.
+     */
     public static String normalize(String name) {
         return Normalizer.normalize(name.strip(), Normalizer.Form.NFC);
     }
@@ -70,7 +73,9 @@ public record WorkerName(String value) {
         return previous != ' ';
     }
 
-    /** The names that a worker may have if somebody looks for this one: first as given, then that of a new worker. */
+    /**
+     * The names to try in a lookup: first with the given blanks, then with the single spaces that a new worker gets.
+     */
     public static Stream<String> spellings(String name) {
         return Stream.of(normalize(name), withSpaces(name)).distinct();
     }

@@ -26,7 +26,7 @@ public record WorkerOrder(String field) {
             case "name", "center" -> slot -> 0;
             case TURNS -> slot -> workers.turns[slot];
             case NEXT_TURN -> slot -> workers.nextTurnAt[slot];
-            default -> workers.numbers(field);
+            default -> workers.sortValues(field);
         };
     }
 

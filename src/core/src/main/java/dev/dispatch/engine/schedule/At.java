@@ -6,13 +6,13 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 
-/** One turn at a time. */
+/** A single turn at a given instant. */
 public final class At extends Timing {
     private static final int TYPE = 3;
     private static final Instant EARLIEST = Instant.EPOCH.minus(FOREVER);
     private static final Instant LATEST = Instant.EPOCH.plus(FOREVER);
 
-    /** Rounded up. */
+    /** The instant in epoch milliseconds, rounded up. */
     private final long time;
 
     /** Rounded down. Released versions have stored this value as fingerprint and as deadline, so a turn at this time counts as taken. */
@@ -49,7 +49,7 @@ public final class At extends Timing {
     }
 
     @Override
-    long first(long now, double place) {
+    long first(long now, double spread) {
         return time;
     }
 
@@ -59,31 +59,31 @@ public final class At extends Timing {
     }
 
     @Override
-    long updated(long dueAt, long last, long now) {
+    long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
         return time;
     }
 
     @Override
-    long deployed(long dueAt, long last, long now, double place) {
-        return truncated > last ? Math.max(time, now) : Roster.NEVER;
+    long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
+        return truncated > lastDueAt ? Math.max(time, now) : Roster.NEVER;
     }
 
     /**
-     * A time that replaces another one only brings a waiting turn forward. The application may compute the time from the clock, as in "tomorrow
-     * at nine": each restart would then postpone the turn, or repeat it.
+     * A deploy can move a waiting turn to an earlier time, but not to a later one. The application may compute the
+     * time from the clock, as in "tomorrow at nine". Each restart would then postpone the turn, or repeat it.
      */
     @Override
-    public Deadline afterDeploy(Deadline stored, long last, long now, double place) {
+    public Deadline afterDeploy(Deadline stored, long lastDueAt, long now, double spread) {
         Deadline before = roundedUp(stored);
         boolean isUnknown = before.schedule() == Deadline.UNKNOWN;
         if (!isUnknown && !(hasTypeOf(before) && before.isPlanned())) {
-            return super.afterDeploy(before, last, now, place);
+            return super.afterDeploy(before, lastDueAt, now, spread);
         }
         // A deadline that keeps its old fingerprint gets the new time by the next update
         if (before.at() == Roster.NEVER) {
-            return truncated > last ? before : Deadline.planned(Roster.NEVER, fingerprint);
+            return truncated > lastDueAt ? before : Deadline.planned(Roster.NEVER, fingerprint);
         }
-        boolean staysAsItIs = time > before.at() || (truncated <= last && !isUnknown);
-        return staysAsItIs ? before : super.afterDeploy(before, last, now, place);
+        boolean staysAsItIs = time > before.at() || (truncated <= lastDueAt && !isUnknown);
+        return staysAsItIs ? before : super.afterDeploy(before, lastDueAt, now, spread);
     }
 }

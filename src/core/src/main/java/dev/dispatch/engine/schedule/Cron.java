@@ -18,17 +18,23 @@ import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.ConcurrentLruCache;
 
-/** Turns at the times of a cron expression in a zone. Spring finds the local times, and this class handles the changes of the clocks. */
+/**
+ * Turns at the times of a cron expression in a zone. Spring finds the local times, and this class handles daylight
+ * saving time.
+ */
 public final class Cron extends Timing {
     private record Key(String expression, ZoneId zone) {}
 
-    /** With so many times from an hour before a repeated hour until an hour after it, turns go on through both. */
+    /**
+     * When the clocks go back, an hour repeats, and only a frequent schedule fires in both passes. A schedule is
+     * frequent if it has this many times between one hour before and one hour after the repeated hour.
+     */
     private static final int FREQUENT = 3;
 
     private static final LocalDateTime ANY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
     private static final Logger log = LoggerFactory.getLogger(Cron.class);
 
-    /** A schedule is asked for after each turn. */
+    /** Caches parsed expressions, because a worker is asked for its schedule after each turn. */
     private static final ConcurrentLruCache<Key, Cron> PARSED = new ConcurrentLruCache<>(4_096, Cron::new);
 
     private final Key key;
@@ -58,12 +64,12 @@ public final class Cron extends Timing {
     @Override
     public String describe() {
         String exact = key.expression() + " in " + (key.zone().equals(ZoneOffset.UTC) ? "UTC" : key.zone());
-        String words = CronWords.of(key.expression());
+        String words = CronDescription.of(key.expression());
         return words == null ? exact : words + " (" + exact + ")";
     }
 
     @Override
-    long first(long now, double place) {
+    long first(long now, double spread) {
         return after(now);
     }
 
@@ -74,16 +80,16 @@ public final class Cron extends Timing {
 
     /** An overdue worker keeps a turn if this schedule has missed one, too. */
     @Override
-    long updated(long dueAt, long last, long now) {
-        return next(last, Math.min(now, dueAt - 1));
+    long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
+        return next(lastDueAt, Math.min(now, dueAt - 1));
     }
 
     @Override
-    long deployed(long dueAt, long last, long now, double place) {
-        return next(last, now);
+    long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
+        return next(lastDueAt, now);
     }
 
-    /** Searches one period with a fixed offset after the other. */
+    /** The first time after {@code millis}. Searches the periods between the zone's clock changes one by one. */
     private long after(long millis) {
         Instant after = Instant.ofEpochMilli(millis);
         while (true) {

@@ -51,8 +51,8 @@ public final class Every extends Timing {
     }
 
     @Override
-    long first(long now, double place) {
-        return interval == ENDLESS ? now : Math.max(now, roundDown(now + (long) (interval * place)));
+    long first(long now, double spread) {
+        return interval == ENDLESS ? now : Math.max(now, roundDown(now + (long) (interval * spread)));
     }
 
     @Override
@@ -62,17 +62,17 @@ public final class Every extends Timing {
     }
 
     @Override
-    long updated(long dueAt, long last, long now) {
-        return last == WorkerEntry.NO_TURN ? now : Math.max(now, following(last));
+    long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
+        return lastDueAt == WorkerEntry.NO_TURN ? now : Math.max(now, following(lastDueAt));
     }
 
     /** Spreads the workers that would be overdue, or have had no turn, over the interval. */
     @Override
-    long deployed(long dueAt, long last, long now, double place) {
-        if (last != WorkerEntry.NO_TURN && following(last) > now) {
-            return following(last);
+    long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
+        if (lastDueAt != WorkerEntry.NO_TURN && following(lastDueAt) > now) {
+            return following(lastDueAt);
         }
-        return dueAt - now <= interval ? dueAt : first(now, place);
+        return dueAt - now <= interval ? dueAt : first(now, spread);
     }
 
     private long following(long dueAt) {

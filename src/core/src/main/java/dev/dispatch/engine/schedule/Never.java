@@ -2,7 +2,7 @@ package dev.dispatch.engine.schedule;
 
 import dev.dispatch.engine.roster.Roster;
 
-/** No turns. */
+/** No scheduled turns. The worker takes a turn only on request. */
 public final class Never extends Timing {
     public Never() {
         super(2, 0);
@@ -14,7 +14,7 @@ public final class Never extends Timing {
     }
 
     @Override
-    long first(long now, double place) {
+    long first(long now, double spread) {
         return Roster.NEVER;
     }
 
@@ -24,12 +24,12 @@ public final class Never extends Timing {
     }
 
     @Override
-    long updated(long dueAt, long last, long now) {
+    long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
         return Roster.NEVER;
     }
 
     @Override
-    long deployed(long dueAt, long last, long now, double place) {
+    long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
         return Roster.NEVER;
     }
 }

@@ -4,7 +4,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 
-/** One turn after each change. */
+/** One turn after the enlistment, and one after each update. */
 public final class Once extends Timing {
     public Once() {
         super(1, 0);
@@ -16,7 +16,7 @@ public final class Once extends Timing {
     }
 
     @Override
-    long first(long now, double place) {
+    long first(long now, double spread) {
         return now;
     }
 
@@ -26,18 +26,18 @@ public final class Once extends Timing {
     }
 
     @Override
-    long updated(long dueAt, long last, long now) {
+    long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
         return now;
     }
 
     @Override
-    long deployed(long dueAt, long last, long now, double place) {
-        return last == WorkerEntry.NO_TURN ? now : Roster.NEVER;
+    long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
+        return lastDueAt == WorkerEntry.NO_TURN ? now : Roster.NEVER;
     }
 
-    /** Also if the schedule is the same. */
+    /** An update makes a turn due even if the schedule has not changed. */
     @Override
-    public Deadline afterUpdate(Deadline before, long last, long now) {
+    public Deadline afterUpdate(Deadline before, long lastDueAt, long now) {
         return afterEnlistment(now, 0);
     }
 }

@@ -9,7 +9,7 @@ import java.time.Instant;
 /**
  * Gives a worker its next deadline by one schedule: when it is enlisted, and after a turn, an update and a deploy. Immutable.
  *
- * <p>In all methods, {@code last} is the deadline of the last committed turn, or {@link WorkerEntry#NO_TURN}. {@code place}, from 0 to 1, spreads the
+ * <p>In all methods, {@code lastDueAt} is the deadline of the last committed turn, or {@link WorkerEntry#NO_TURN}. {@code spread}, from 0 to 1, spreads the
  * turns of many workers over an interval.
  */
 public abstract sealed class Timing permits Once, Never, At, Every, Cron {
@@ -18,7 +18,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
 
     private static final int TYPE_BITS = 3;
 
-    /** The same for equal schedules, in all processes and versions: stores keep it. */
+    /** Identifies the schedule. It is stored, so it must stay the same in all processes and versions. */
     final long fingerprint;
 
     Timing(int type, long value) {
@@ -38,31 +38,34 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     public abstract String describe();
 
     /** The first turn of a new worker. */
-    abstract long first(long now, double place);
+    abstract long first(long now, double spread);
 
     /** The turn after the one with this deadline. */
     abstract long next(long dueAt, long now);
 
     /** The next turn of a worker that was due at {@code dueAt}, and has got this schedule by an update. */
-    abstract long updated(long dueAt, long last, long now);
+    abstract long nextAfterUpdate(long dueAt, long lastDueAt, long now);
 
-    /** The same for a deploy. {@code dueAt} is in the future. */
-    abstract long deployed(long dueAt, long last, long now, double place);
+    /** Like {@link #nextAfterUpdate}, for a schedule that a deploy has changed. {@code dueAt} is in the future. */
+    abstract long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread);
 
     final boolean hasTypeOf(Deadline deadline) {
         return Long.numberOfTrailingZeros(deadline.schedule() ^ fingerprint) >= TYPE_BITS;
     }
 
-    /** Whether this schedule applies to a worker with that deadline. */
+    /** Whether a deadline was set while the worker had this schedule. */
     public final boolean hasGiven(Deadline deadline) {
         return deadline.schedule() == fingerprint;
     }
 
-    public final Deadline afterEnlistment(long now, double place) {
-        return Deadline.planned(first(now, place), fingerprint);
+    public final Deadline afterEnlistment(long now, double spread) {
+        return Deadline.planned(first(now, spread), fingerprint);
     }
 
-    /** After the turn with this deadline. An extra turn leaves the planned one as it is, also if that has become due meanwhile. */
+    /**
+     * The deadline after a completed turn. An extra turn does not move the planned turn, even if the planned turn has
+     * become due meanwhile.
+     */
     public final Deadline afterTurn(Deadline taken, long now) {
         long next = next(taken.at(), now);
         boolean isExtra = hasGiven(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
@@ -75,7 +78,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         return next > now ? next : next(next, now);
     }
 
-    /** After a turn that has chosen the delay until the next one. */
+    /** The deadline after a turn that has chosen its own delay. */
     public final Deadline afterDelay(Duration delay, Instant now) {
         if (delay.isNegative() || delay.isZero()) {
             return Deadline.chosen(now.toEpochMilli(), fingerprint);
@@ -84,33 +87,33 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     }
 
     /** Keeps the deadline if the schedule is the same. Also keeps a turn that is due because a caller or a turn has asked for it. */
-    public Deadline afterUpdate(Deadline before, long last, long now) {
+    public Deadline afterUpdate(Deadline before, long lastDueAt, long now) {
         if (hasGiven(before)) {
             return before;
         }
-        long planned = updated(before.at(), last, now);
+        long planned = nextAfterUpdate(before.at(), lastDueAt, now);
         boolean isRequested = before.at() <= now && !before.isPlanned() && before.schedule() != Deadline.UNKNOWN;
         return new Deadline(isRequested ? Math.min(before.at(), planned) : planned, fingerprint, planned);
     }
 
     /**
-     * Applies this schedule if the worker had another one in the same state. Keeps a turn that is due, and a deadline that a turn has chosen:
-     * the schedule applies after that turn.
+     * The deadline after a deploy, which may have changed the schedule. A turn that is due stays, and so does a
+     * deadline that a turn has chosen. The new schedule then applies after that turn.
      */
-    public Deadline afterDeploy(Deadline before, long last, long now, double place) {
+    public Deadline afterDeploy(Deadline before, long lastDueAt, long now, double spread) {
         if (hasGiven(before)) {
             return before;
         }
         long dueAt = before.at();
         boolean isUnknown = before.schedule() == Deadline.UNKNOWN;
-        if (isUnknown && last != WorkerEntry.NO_TURN) {
+        if (isUnknown && lastDueAt != WorkerEntry.NO_TURN) {
             // The last turn may have chosen the deadline
-            boolean fits = last < dueAt && next(last, dueAt == Roster.NEVER ? now : dueAt - 1) == dueAt;
+            boolean fits = lastDueAt < dueAt && next(lastDueAt, dueAt == Roster.NEVER ? now : dueAt - 1) == dueAt;
             return fits ? Deadline.planned(dueAt, fingerprint) : Deadline.chosen(dueAt, fingerprint);
         }
         if (!isUnknown && !before.isPlanned()) {
             return Deadline.chosen(dueAt, fingerprint);
         }
-        return Deadline.planned(dueAt <= now ? dueAt : deployed(dueAt, last, now, place), fingerprint);
+        return Deadline.planned(dueAt <= now ? dueAt : nextAfterDeploy(dueAt, lastDueAt, now, spread), fingerprint);
     }
 }

@@ -4,7 +4,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** The latest items that fit into some bytes, and the last one in any case. Not thread-safe. */
+/**
+ * Keeps the latest items up to a total size in bytes. The newest item stays even if it is too large. Not thread-safe.
+ */
 public final class BoundedLog<T> {
     private final ArrayDeque<T> items = new ArrayDeque<>(0);
     private final long capacity;

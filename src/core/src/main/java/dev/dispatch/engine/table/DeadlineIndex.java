@@ -19,7 +19,7 @@ public final class DeadlineIndex {
         this.deadlines = deadlines;
     }
 
-    /** Reads the deadlines of so many slots. */
+    /** Builds the tree again for this number of slots. */
     public void rebuild(int slots) {
         winners = new int[slots];
         for (int node = slots - 1; node > 0; node--) {

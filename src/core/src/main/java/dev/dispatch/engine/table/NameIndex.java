@@ -11,7 +11,10 @@ public final class NameIndex {
 
     private static final int MIN_LENGTH = 16;
 
-    /** A slot in the bits of {@link #mask}, and the hash of its name in the others. So a probe rarely reads a wrong name. */
+    /**
+     * Each entry has a slot in its low bits, and part of the name's hash in the others. So a probe rarely compares a
+     * wrong name.
+     */
     private int[] entries = empty(MIN_LENGTH);
 
     private int size;

@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a roster remembers for some time: a hash table of numbers, packed into 256 arrays of bytes without spare room. Keys must be spread
- * evenly. What the table keeps depends only on its rows, not on their order, so a copy behaves like its original.
+ * A hash table of numbers whose rows expire. It is packed into 256 byte arrays without spare room, so keys must be
+ * spread evenly. The order of insertion does not affect what the table keeps, so a copy behaves like its original.
  */
 public class PackedTable {
-    /** Rows expire in so many steps within their retention, because each step reads the whole table. */
+    /** Expired rows are dropped only this many times in a retention period, because each time reads the whole table. */
     private static final int EXPIRY_STEPS = 30;
 
     private static final Comparator<Row> BY_AGE =
@@ -36,11 +36,11 @@ public class PackedTable {
     public record Row(long high, long low, long at, long value) {}
 
     /**
-     * The bytes of a row besides the eight of {@code high}, and how long it stays. Numbers have a sign.
+     * The width of each field of a row, and the retention. {@code high} always takes eight bytes. Numbers are signed.
      *
-     * @param lowBytes without the last one; with 0, {@code low} is from 0 to 255
-     * @param unitMillis times are rounded up to it
-     * @param bucketRows a full bucket drops its oldest row
+     * @param lowBytes the width of {@code low} without its last byte, which selects the bucket
+     * @param unitMillis times are rounded up to a multiple of this unit
+     * @param bucketRows the capacity of a bucket; a full bucket drops its oldest row
      */
     public record Layout(
             int lowBytes, int timeBytes, long unitMillis, int valueBytes, long retentionMillis, int bucketRows) {}
@@ -50,13 +50,13 @@ public class PackedTable {
     private final Map<Byte, byte[]> buckets = new TreeMap<>();
     private int size;
 
-    /** No row is older. */
+    /** A lower bound for the times of all rows. */
     private long oldestAt = Long.MAX_VALUE;
 
-    /** No row is later. */
+    /** An upper bound for the times of all rows. */
     private long latestAt = Long.MIN_VALUE;
 
-    /** Whether the last row of that time may be gone. */
+    /** Whether {@link #latestAt} must be computed again, because a row of that time was removed. */
     private boolean isLatestRemoved;
 
     public PackedTable(Layout layout) {

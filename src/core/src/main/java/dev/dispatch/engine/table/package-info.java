@@ -1,4 +1,4 @@
-/** Indexes and tables in arrays of primitives, which keep rosters small. */
+/** Compact in-memory data structures, which keep rosters small. None of them is a table of the database. */
 @NullMarked
 package dev.dispatch.engine.table;
 

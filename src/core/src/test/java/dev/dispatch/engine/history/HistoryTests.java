@@ -2,8 +2,8 @@ package dev.dispatch.engine.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.history.History.Outcome;
 import dev.dispatch.engine.history.History.Room;
+import dev.dispatch.engine.history.History.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -16,11 +16,11 @@ class HistoryTests {
     private @Nullable History history;
     private long now;
 
-    private void add(int times, Outcome outcome, long pause, Room room) {
+    private void add(int times, Outcome outcome, long pause, Room detail) {
         for (int i = 0; i < times; i++) {
             now += pause;
             history = History.of(now, 7, outcome, "web-1", outcome == Outcome.FAILED ? "down" : null, "abc")
-                    .after(history, room);
+                    .after(history, detail);
         }
     }
 
@@ -59,10 +59,10 @@ class HistoryTests {
 
     @Test
     void withoutRoomAWorkerKeepsThreeFailuresUntilItSucceeds() {
-        add(8, Outcome.FAILED, HOUR, Room.LITTLE);
+        add(8, Outcome.FAILED, HOUR, Room.MINIMAL);
         assertThat(lines()).hasSize(3);
 
-        add(1, Outcome.COMPLETED, HOUR, Room.LITTLE);
+        add(1, Outcome.COMPLETED, HOUR, Room.MINIMAL);
         assertThat(lines()).containsExactly("1 COMPLETED");
     }
 

@@ -26,11 +26,10 @@ class DeadlineIndexTests {
             } else {
                 int slot = random.nextInt(workers.size());
                 workers.nextTurnAt[slot] = at;
-                workers.set(
-                        slot,
-                        choice == 7
-                                ? entry.withPaused(true, 1)
-                                : entry.held(Holds.NONE.forUpdate(choice == 8 ? at + 5 : 0)));
+                EntryBuilder changed = new EntryBuilder(entry);
+                changed.paused = choice == 7;
+                changed.holds = Holds.NONE.forUpdate(choice == 8 ? at + 5 : 0);
+                workers.set(slot, changed.build());
             }
             assertFirst(-1);
             if (workers.deadlines.earliest() != Roster.NEVER) {
@@ -57,28 +56,5 @@ class DeadlineIndexTests {
 
     private long dueAt(int slot) {
         return Math.max(workers.nextTurnAt[slot], workers.entry(slot).heldUntil());
-    }
-
-    @Test
-    void sleepingWorkerKeepsEachNumber() {
-        WorkerEntry entry = new WorkerEntry(
-                new byte[] {1},
-                2,
-                -3,
-                Integer.MAX_VALUE,
-                Holds.NONE,
-                ManualRuns.NONE,
-                false,
-                0,
-                null,
-                null,
-                -4,
-                5,
-                -6,
-                null);
-
-        workers.add(new WorkerSnapshot("Ada", entry, 0, 0, 8, 0, null), 0);
-
-        assertThat(workers.entry(0)).usingRecursiveComparison().isEqualTo(entry);
     }
 }

@@ -18,8 +18,8 @@ class SaveLogTests {
     private static void enlist(WorkerRoster roster, String... names) {
         roster.enlist(
                 UUID.randomUUID(),
-                Results.of(Stream.of(names)
-                        .map(name -> Result.ofNew(name, new byte[] {1}, WorkerEntry.Deadline.planned(1, 1)))
+                NewWorkers.of(Stream.of(names)
+                        .map(name -> new NewWorker(name, new byte[] {1}, WorkerEntry.Deadline.planned(1, 1)))
                         .toList()),
                 1);
     }

@@ -18,7 +18,7 @@ class WorkerMergeTests {
         WorkerRoster roster = new WorkerRoster();
         roster.enlist(
                 new UUID(0, 1),
-                Results.of(List.of(Result.ofNew("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
+                NewWorkers.of(List.of(new NewWorker("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
                 NOW);
         return roster;
     }
@@ -55,9 +55,9 @@ class WorkerMergeTests {
     }
 
     private static void enlist(WorkerRoster roster, Stream<String> names, long now) {
-        List<Result> workers = names.map(name -> Result.ofNew(name, new byte[] {1}, Deadline.planned(now, 1)))
+        List<NewWorker> workers = names.map(name -> new NewWorker(name, new byte[] {1}, Deadline.planned(now, 1)))
                 .toList();
-        roster.enlist(UUID.randomUUID(), Results.of(workers), now);
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
     }
 
     private static Stream<String> names(String prefix, int count) {

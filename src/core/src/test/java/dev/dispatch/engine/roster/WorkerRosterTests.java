@@ -13,13 +13,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +42,7 @@ class WorkerRosterTests {
     private long epoch;
     private long now = 1_000;
     private long nextToken = 1;
+    private final Map<Long, Long> turnKeys = new HashMap<>();
     private final List<Object> heard = new ArrayList<>();
     private final Exchange.Watcher watcher = new Exchange.Watcher() {
         @Override
@@ -66,10 +70,11 @@ class WorkerRosterTests {
     }
 
     private void enlist(String... names) {
-        List<Result> workers = Arrays.stream(names)
-                .map(name -> Result.ofNew(name, state("new"), due(now)))
+        List<NewWorker> workers = Arrays.stream(names)
+                .map(name -> new NewWorker(name, state("new"), due(now)))
                 .toList();
-        assertThat(roster.enlist(UUID.randomUUID(), Results.of(workers), now)).isEqualTo(names.length);
+        assertThat(roster.enlist(UUID.randomUUID(), NewWorkers.of(workers), now))
+                .isEqualTo(names.length);
     }
 
     private Answer exchange(UUID process, int limit, List<Result> results, long... running) {
@@ -89,6 +94,9 @@ class WorkerRosterTests {
                         epoch),
                 watcher);
         nextToken += limit + 1;
+        for (WorkerSnapshot worker : answer.due()) {
+            turnKeys.put(token(worker), WorkerEntry.of(worker).runningAttempt().turnKey());
+        }
         return answer;
     }
 
@@ -103,38 +111,50 @@ class WorkerRosterTests {
         return Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token();
     }
 
-    private static Result success(String name, long token, String state, long next) {
-        return new Result(name, token, state(state), due(next), "", Result.Outcome.COMPLETED, 7);
+    private Result result(
+            String name,
+            long token,
+            byte @Nullable [] state,
+            Deadline next,
+            String failure,
+            Result.Outcome outcome,
+            int millis) {
+        return new Result(
+                name, token, turnKeys.getOrDefault(token, 0L), state, next, failure, outcome, millis, null, 0);
     }
 
-    private WorkerEntry task(String name) {
+    private Result success(String name, long token, String state, long next) {
+        return result(name, token, state(state), due(next), "", Result.Outcome.COMPLETED, 7);
+    }
+
+    private WorkerEntry entry(String name) {
         return (WorkerEntry) Objects.requireNonNull(roster.find(name)).state();
     }
 
     private String stateOf(String name) {
-        return new String(task(name).state(), StandardCharsets.UTF_8);
+        return new String(entry(name).state(), StandardCharsets.UTF_8);
     }
 
     private void enlistTraced(String name, String trace) {
-        roster.enlist(UUID.randomUUID(), Results.of(List.of(Result.ofNew(name, state("new"), due(now), trace))), now);
+        roster.enlist(
+                UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(now), trace))), now);
     }
 
     private void enlistDueAt(String name, long at) {
-        roster.enlist(UUID.randomUUID(), Results.of(List.of(Result.ofNew(name, state("new"), due(at)))), now);
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(at)))), now);
     }
 
     @Test
     void historyHasEachAttemptAlsoInACopy() {
         enlist("Ada");
-        exchange(
-                GOTHAM, 0, List.of(new Result("Ada", begin(GOTHAM), null, due(now), "down", Result.Outcome.FAILED, 7)));
+        exchange(GOTHAM, 0, List.of(result("Ada", begin(GOTHAM), null, due(now), "down", Result.Outcome.FAILED, 7)));
         begin(GOTHAM);
         processes = Set.of(METROPOLIS);
         now += 100;
         exchange(
                 METROPOLIS,
                 0,
-                List.of(new Result("Ada", begin(METROPOLIS), state("sent"), due(now), "", Result.Outcome.FINISHED, 9)));
+                List.of(result("Ada", begin(METROPOLIS), state("sent"), due(now), "", Result.Outcome.FINISHED, 9)));
 
         WorkerSnapshot ended =
                 WorkerRoster.of(roster.snapshot(), roster.extras()).ends("ad").get(0);
@@ -151,7 +171,7 @@ class WorkerRosterTests {
         enlist(IntStream.range(0, 2_000).mapToObj(n -> "w" + n).toArray(String[]::new));
         for (int round = 0; round < 12; round++) {
             List<Result> failures = exchange(GOTHAM, 2_000, List.of()).due().stream()
-                    .map(each -> new Result(each.name(), token(each), null, due(now), "down", Result.Outcome.FAILED, 7))
+                    .map(each -> result(each.name(), token(each), null, due(now), "down", Result.Outcome.FAILED, 7))
                     .toList();
             exchange(GOTHAM, 0, failures);
         }
@@ -171,7 +191,7 @@ class WorkerRosterTests {
 
         roster.steer(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), WorkerRoster.Steering.RUN, now);
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
-        roster.update(UUID.randomUUID(), "Cid", 1_000, task("Cid").revision(), state("x"), false, due(now), now);
+        roster.update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
 
         assertThat(roster.survey(now).overdue()).isZero();
         assertThat(Survey.minutes(List.of(roster.survey(now)), now)).containsAll(before);
@@ -264,14 +284,14 @@ class WorkerRosterTests {
         roster = WorkerRoster.of(roster.snapshot(), roster.extras());
 
         long token = begin(GOTHAM);
-        assertThat(task("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
-        exchange(GOTHAM, 0, List.of(new Result("Ada", token, null, due(now), "down", Result.Outcome.FAILED, 7)));
+        assertThat(entry("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
+        exchange(GOTHAM, 0, List.of(result("Ada", token, null, due(now), "down", Result.Outcome.FAILED, 7)));
         token = begin(GOTHAM);
-        assertThat(task("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
+        assertThat(entry("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
         exchange(GOTHAM, 0, List.of(success("Ada", token, "done", now)));
         begin(GOTHAM);
 
-        assertThat(task("Ada").attempt()).returns(null, WorkerEntry.Attempt::trace);
+        assertThat(entry("Ada").attempt()).returns(null, WorkerEntry.Attempt::trace);
         assertThat(roster.extras().traces()).isEmpty();
     }
 
@@ -313,7 +333,7 @@ class WorkerRosterTests {
     @Test
     void traceEndsWithItsWorker() {
         enlistTraced("Ada", "finishes");
-        exchange(GOTHAM, 0, List.of(new Result("Ada", begin(GOTHAM), null, due(now), "", Result.Outcome.FINISHED, 7)));
+        exchange(GOTHAM, 0, List.of(result("Ada", begin(GOTHAM), null, due(now), "", Result.Outcome.FINISHED, 7)));
         enlistTraced("Bob", "is terminated");
         assertThat(roster.extras().traces()).containsExactly("is terminated");
 
@@ -328,6 +348,7 @@ class WorkerRosterTests {
         long token = begin(GOTHAM);
         assertThat(exchange(GOTHAM, 10, List.of(), token).due()).isEmpty();
 
+        turnKeys.put(token + 7, entry("Ada").runningAttempt().turnKey()); // only the token is wrong
         exchange(GOTHAM, 10, List.of(success("Ada", token + 7, "forged", Roster.NEVER)), token);
         assertThat(stateOf("Ada")).isEqualTo("new");
         exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)));
@@ -342,7 +363,7 @@ class WorkerRosterTests {
         long lost = begin(GOTHAM);
         long token = begin(GOTHAM);
         assertThat(token).isNotEqualTo(lost);
-        assertThat(task("Ada").losses()).isZero();
+        assertThat(entry("Ada").losses()).isZero();
     }
 
     @Test
@@ -390,8 +411,8 @@ class WorkerRosterTests {
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
         now += 1_000_000;
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
-        assertThat(task("Killer").paused()).isTrue();
-        assertThat(Objects.requireNonNull(task("Killer").failure()).message())
+        assertThat(entry("Killer").paused()).isTrue();
+        assertThat(Objects.requireNonNull(entry("Killer").failure()).message())
                 .isEqualTo("Paused, as an instance ended or ran out of memory during this turn, 3 times in a row");
 
         roster.steer(UUID.randomUUID(), WorkerSelection.matching(""), Steering.RESUME, now);
@@ -425,20 +446,20 @@ class WorkerRosterTests {
                         UUID.randomUUID(),
                         "Ada",
                         1_000,
-                        task("Ada").revision(),
+                        entry("Ada").revision(),
                         state("updated"),
                         false,
                         due(now),
                         now))
                 .isEqualTo(Update.BUSY);
-        long before = task("Ada").revision();
+        long before = entry("Ada").revision();
         assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
                         .due())
                 .as("the update has a second")
                 .isEmpty();
         assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
                 .isEqualTo(Update.OUTDATED);
-        long version = task("Ada").revision();
+        long version = entry("Ada").revision();
         for (int repeated = 0; repeated < 2; repeated++) {
             assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
                     .isEqualTo(Update.MADE);
@@ -452,7 +473,7 @@ class WorkerRosterTests {
         enlist("Ada");
         begin(GOTHAM);
         UUID command = UUID.randomUUID();
-        long revision = task("Ada").revision();
+        long revision = entry("Ada").revision();
         Function<UUID, Update> update =
                 id -> roster.update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
         assertThat(update.apply(command)).isEqualTo(Update.BUSY);
@@ -466,7 +487,8 @@ class WorkerRosterTests {
     @Test
     void updateOfAnotherStateWithTheSameVersionIsOutdated() {
         enlist("Ada");
-        long ofOtherSide = new WorkerEntry(state("other"), due(now), task("Ada").version()).revision();
+        long ofOtherSide =
+                new WorkerEntry(state("other"), due(now), entry("Ada").version()).revision();
         assertThat(roster.update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
                 .isEqualTo(Update.OUTDATED);
     }
@@ -520,7 +542,7 @@ class WorkerRosterTests {
 
     private void update(String name, String state) {
         assertThat(roster.update(
-                        UUID.randomUUID(), name, 1_000, task(name).revision(), state(state), false, due(now), now))
+                        UUID.randomUUID(), name, 1_000, entry(name).revision(), state(state), false, due(now), now))
                 .isEqualTo(Update.MADE);
     }
 
@@ -590,7 +612,7 @@ class WorkerRosterTests {
         save();
 
         assertThat(roster.update(
-                        UUID.randomUUID(), "Ada", 1_000, task("Ada").revision(), state("x"), false, due(now), now))
+                        UUID.randomUUID(), "Ada", 1_000, entry("Ada").revision(), state("x"), false, due(now), now))
                 .isEqualTo(Update.OUTDATED);
         begin(GOTHAM);
     }
@@ -650,7 +672,7 @@ class WorkerRosterTests {
 
         assertThat(roster.nextDueAt()).isEqualTo(now);
         begin(GOTHAM);
-        assertThat(task("Ada").losses()).isZero();
+        assertThat(entry("Ada").losses()).isZero();
         assertThat(exchange(METROPOLIS, 10, List.of()).due())
                 .as("the next home waits again")
                 .isEmpty();
@@ -709,12 +731,13 @@ class WorkerRosterTests {
         exchange(
                 GOTHAM,
                 0,
-                List.of(new Result("Ada", begin(GOTHAM), null, due(now), "Out of order", Result.Outcome.FAILED, 7)));
-        assertThat(task("Ada").isFailing()).isTrue();
+                List.of(result("Ada", begin(GOTHAM), null, due(now), "Out of order", Result.Outcome.FAILED, 7)));
+        assertThat(entry("Ada").isFailing()).isTrue();
         now += 500;
         takeTurn("Ada", 1_000);
-        assertThat(task("Ada").isFailing()).isFalse();
-        assertThat(task("Ada").failure()).isEqualTo(new WorkerEntry.Failure(0, 1_000, 1_000, 1_000, "Out of order", 0));
+        assertThat(entry("Ada").isFailing()).isFalse();
+        assertThat(entry("Ada").failure())
+                .isEqualTo(new WorkerEntry.Failure(0, 1_000, 1_000, 1_000, "Out of order", 0));
     }
 
     private void steer(Steering steering) {
@@ -750,7 +773,7 @@ class WorkerRosterTests {
         steer(Steering.RESUME);
         update("Ada", "updated");
 
-        assertThat(task("Ada").losses()).isEqualTo(2);
+        assertThat(entry("Ada").losses()).isEqualTo(2);
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
     }
 

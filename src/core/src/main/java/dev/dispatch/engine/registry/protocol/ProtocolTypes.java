@@ -111,7 +111,10 @@ public final class ProtocolTypes {
                 recordType("dispatch.steer-workers", WorkerCommand.SteerWorkers.class));
     }
 
-    /** The type of a class of rosters: the fields of its snapshot, and those of a record with all else. */
+    /**
+     * The type for a subclass of {@link Roster}. It has the fields of {@link RosterSnapshot}, and those of the
+     * subclass's {@code extras}.
+     */
     public static <R extends Roster, X extends Record> CompactType<R> roster(
             R specimen, Class<X> extras, Function<R, X> extrasOf, BiFunction<RosterSnapshot, X, R> restore) {
         CompactType<X> rest = recordType(SNAPSHOT.typeName(), extras);

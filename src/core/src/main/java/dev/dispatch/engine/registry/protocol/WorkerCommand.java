@@ -86,7 +86,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             long plannedAt,
             long now)
             implements WorkerCommand<Integer> {
-        /** Answers the place of the {@link WorkerRoster.Update}. */
+        /** Answers the ordinal of the {@link WorkerRoster.Update}. */
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.update(
@@ -189,8 +189,8 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     }
 
     /**
-     * An exchange as a process sends it. It hands out turns only in that process: the workers are not serialized then. Backups replay it as
-     * {@link ExchangeTurns}.
+     * The operation that carries an exchange to the owner of a roster. It hands out turns only if it runs in the
+     * sender's process, so the due workers are never serialized. Backups replay it as {@link ExchangeTurns}.
      */
     final class HandOut implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
@@ -232,7 +232,10 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             return command;
         }
 
-        /** What this process must do; {@code revoked} is the answer of another one. */
+        /**
+         * The answer to the exchange. If the operation ran in another process, the answer has only the {@code revoked}
+         * tokens that it returned.
+         */
         public Exchange.Answer answer(long @Nullable [] revoked) {
             Exchange.Answer given = answer;
             return given != null ? given : new Exchange.Answer(revoked == null ? new long[0] : revoked);

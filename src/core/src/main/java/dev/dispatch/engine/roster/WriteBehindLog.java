@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A living worker is listed by name only, as its present state is saved. If the store is away for long, the list is cleared, and all
  * workers must be saved.
  */
-final class ChangeLog {
+final class WriteBehindLog {
     /** Bounds the memory together with the number of workers: 53 rosters x 65,536 x some 100 bytes = 350 MB per replica. */
     private static final int CAPACITY = 65_536;
 
@@ -39,7 +39,7 @@ final class ChangeLog {
     /** Whether ends of workers may be among the missing changes. */
     private boolean overflowed;
 
-    ChangeLog(long position) {
+    WriteBehindLog(long position) {
         this.first = position;
         this.end = position;
     }
@@ -106,13 +106,13 @@ final class ChangeLog {
      * Merges two logs. Positions of either are invalid in the result. All workers must be saved: a side whose log overflowed may have
      * marked living workers of the other side as ended.
      */
-    static @Nullable ChangeLog merge(@Nullable ChangeLog a, @Nullable ChangeLog b) {
+    static @Nullable WriteBehindLog merge(@Nullable WriteBehindLog a, @Nullable WriteBehindLog b) {
         if (a == null || b == null) {
             return a == null ? b : a;
         }
         Set<Change> all = new LinkedHashSet<>(a.changes);
         all.addAll(b.changes);
-        ChangeLog merged = new ChangeLog(Math.max(a.end, b.end) + 1);
+        WriteBehindLog merged = new WriteBehindLog(Math.max(a.end, b.end) + 1);
         merged.changes.addAll(all);
         merged.end += all.size();
         merged.missingUntil = merged.start();
@@ -135,11 +135,11 @@ final class ChangeLog {
                         .toList());
     }
 
-    static @Nullable ChangeLog of(@Nullable ChangeColumns columns) {
+    static @Nullable WriteBehindLog of(@Nullable ChangeColumns columns) {
         if (columns == null) {
             return null;
         }
-        ChangeLog log = new ChangeLog(columns.first());
+        WriteBehindLog log = new WriteBehindLog(columns.first());
         log.end = columns.end();
         Iterator<WorkerSnapshot> ends = columns.ends().iterator();
         for (String name : columns.names()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.support.CronExpression;
 
 /** Puts the common forms of cron expressions into words. */
-final class CronWords {
+final class CronDescription {
     private static final Map<String, String> MACROS = Map.of(
             "@yearly", "On 1 January at 00:00",
             "@annually", "On 1 January at 00:00",
@@ -27,7 +27,7 @@ final class CronWords {
             "@hourly", "Every hour");
     private static final List<String> UNITS = List.of("second", "minute", "hour");
 
-    private CronWords() {}
+    private CronDescription() {}
 
     /** Takes a valid expression; returns null if it has no common form. */
     static @Nullable String of(String expression) {
