@@ -1,6 +1,5 @@
 package dev.dispatch.engine.roster;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -57,18 +56,5 @@ public record Results(byte[] packed) {
                     in.getText(),
                     in.getLong()));
         }
-    }
-
-    public NewWorkers asNewWorkers() {
-        List<NewWorker> all = new ArrayList<>();
-        forEach(each ->
-                all.add(new NewWorker(each.name(), Objects.requireNonNull(each.state()), each.next(), each.trace())));
-        return NewWorkers.of(all);
-    }
-
-    public List<NewDeadline> asNewDeadlines() {
-        List<NewDeadline> all = new ArrayList<>();
-        forEach(each -> all.add(new NewDeadline(each.name(), each.token(), each.next())));
-        return all;
     }
 }

@@ -110,10 +110,6 @@ public final class WorkerRoster extends Roster {
         return calls.enlist(command, batch, now);
     }
 
-    public int enlist(UUID command, Results batch, long now) {
-        return enlist(command, batch.asNewWorkers(), now);
-    }
-
     /**
      * Replaces the state of a worker between two turns, by compare-and-set. Idempotent for each command id.
      *

@@ -2,8 +2,8 @@ package dev.dispatch.engine.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.history.History.Room;
 import dev.dispatch.engine.history.History.Outcome;
+import dev.dispatch.engine.history.History.Room;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -358,6 +358,23 @@ class WorkerRosterTests {
     }
 
     @Test
+    void backupThatMissedAnUpdateRefusesTheResultOfTheOwnersTurn() {
+        enlist("Ada");
+        WorkerRoster backup = copy();
+        update("Ada", "updated");
+        long token = begin(GOTHAM);
+        Result ofOwner = success("Ada", token, "done", Roster.NEVER);
+
+        roster = backup;
+        nextToken = token;
+        assertThat(begin(GOTHAM)).isEqualTo(token);
+        exchange(GOTHAM, 0, List.of(ofOwner));
+
+        assertThat(stateOf("Ada")).isEqualTo("new");
+        assertThat(roster.find("Ada")).returns(0, WorkerSnapshot::turns);
+    }
+
+    @Test
     void turnIsHandedOutAgainIfItsAnswerWasLost() {
         enlist("Ada");
         long lost = begin(GOTHAM);

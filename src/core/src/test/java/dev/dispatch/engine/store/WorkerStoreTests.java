@@ -238,10 +238,13 @@ class WorkerStoreTests {
                 .map(worker -> new Result(
                         worker.name(),
                         Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token(),
+                        Objects.requireNonNull(WorkerEntry.of(worker).attempt()).turnKey(),
                         new byte[] {'2'},
                         Deadline.chosen(0, 1),
                         "",
                         Result.Outcome.COMPLETED,
+                        0,
+                        null,
                         0))
                 .toList();
         exchange(roster(id), HERE, 0, results);

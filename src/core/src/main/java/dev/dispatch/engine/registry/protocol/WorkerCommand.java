@@ -9,7 +9,6 @@ import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.NewDeadline;
 import dev.dispatch.engine.roster.NewWorkers;
-import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerRoster;
@@ -55,9 +54,6 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
     /** Enlists workers, and answers how many had a free name. */
     record EnlistWorkers(UUID command, NewWorkers workers, long now) implements WorkerCommand<Integer> {
-        public EnlistWorkers(UUID command, Results workers, long now) {
-            this(command, workers.asNewWorkers(), now);
-        }
 
         @Override
         public Integer run(WorkerRoster roster) {
@@ -114,9 +110,6 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
     /** See {@link WorkerRoster#reschedule}. */
     record RescheduleWorkers(List<NewDeadline> deadlines) implements WorkerCommand<Integer> {
-        public RescheduleWorkers(Results deadlines) {
-            this(deadlines.asNewDeadlines());
-        }
 
         @Override
         public Integer run(WorkerRoster roster) {
