@@ -38,7 +38,7 @@ class WorkerTable implements FencedTable {
     private final BatchSize batchSize = new BatchSize();
 
     /** The kinds of this application. Null once the table has been checked for workers of other kinds. */
-    private @Nullable Set<String> expected;
+    private @Nullable Set<String> kindsToCheck;
 
     private boolean wasOpened;
 
@@ -80,13 +80,13 @@ class WorkerTable implements FencedTable {
 
     /** Sets the kinds of this application, with the retention of their ended workers. {@link #maintain} warns once of other kinds. */
     void setKinds(Map<String, Duration> keepEnded) {
-        expected = keepEnded.keySet();
+        kindsToCheck = keepEnded.keySet();
         cleanup.setRetention(keepEnded, EndedWorkerCleanup.MAX_KEPT);
     }
 
     @Override
     public Set<RosterId> maintain(Set<RosterId> loaded, long now) {
-        Set<String> known = expected;
+        Set<String> known = kindsToCheck;
         if (known != null) {
             queries.kinds().stream()
                     .filter(kind -> !known.contains(kind))
@@ -94,7 +94,7 @@ class WorkerTable implements FencedTable {
                             "{} has workers of {}, but this application has no such Worker bean; they wait",
                             database.place,
                             kind));
-            expected = null;
+            kindsToCheck = null;
         }
 
         cleanup.deleteOld(loaded, now);

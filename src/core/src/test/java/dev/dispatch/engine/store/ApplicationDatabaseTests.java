@@ -395,6 +395,7 @@ class ApplicationDatabaseTests {
     @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
     void frozenServerDoesNotBlockTheStore(TestDatabase database) {
         HikariDataSource pool = pool(database.create(folder));
+        opened(pool); // the scripts can take longer than the short timeout
         WorkerTable table = table(new ApplicationDatabase(pool, SHORT));
         saveInTheEnd(table, "Ada");
 

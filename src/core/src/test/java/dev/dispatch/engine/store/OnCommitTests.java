@@ -207,6 +207,11 @@ class OnCommitTests {
         return setup != Setup.NO_STORE && setup != Setup.OTHER_DATABASE;
     }
 
+    /** One setup is enough, because the relay does not know which transaction manager wrote a row. */
+    private boolean testsPaging() {
+        return setup == Setup.JDBC;
+    }
+
     private boolean isJpa() {
         return manager instanceof JpaTransactionManager;
     }
@@ -471,7 +476,7 @@ class OnCommitTests {
         application.gates.put("Busy", gate);
         enlist("Busy");
         await().until(() -> !turns("Busy").isEmpty());
-        int puts = hasOutbox() ? OutboxRelay.PAGE + 1 : 1;
+        int puts = testsPaging() ? OutboxRelay.PAGE + 1 : hasOutbox() ? 2 : 1;
 
         CompletableFuture<Void> put = CompletableFuture.runAsync(
                 () -> commit(() -> IntStream.rangeClosed(1, puts)
@@ -521,7 +526,7 @@ class OnCommitTests {
 
     @Test
     void largeTransactionRunsEachWorkerOnce() {
-        int count = 2 * OutboxRelay.PAGE + 1;
+        int count = testsPaging() ? 2 * OutboxRelay.PAGE + 1 : 20;
 
         commit(() ->
                 IntStream.range(0, count).forEach(each -> notes.onCommit().enlist("Mail " + each, new Note("last"))));

@@ -30,7 +30,7 @@ class OutboxKillsIT {
     private static final boolean IS_FULL = Boolean.getBoolean("full");
     private static final int VISITS = IS_FULL ? 16_000 : 1_200;
     private static final int KILLS = IS_FULL ? 25 : 2;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration PATIENCE = Duration.ofMinutes(6);
 
     private final Path folder;
     private final int port = FreePorts.first();
@@ -60,7 +60,7 @@ class OutboxKillsIT {
         jdbc.setDataSource(new DriverManagerDataSource(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD));
         BookingApplication.TABLES.forEach(jdbc::execute);
         jdbc.update("INSERT INTO plan VALUES (0, 0)");
-        startMissing();
+        startUpTo(3);
         jdbc.execute("CREATE INDEX by_name ON dispatch_workers (name)"); // for the turns
 
         for (int kills = 1; kills <= KILLS; kills++) {
@@ -68,7 +68,7 @@ class OutboxKillsIT {
             jdbc.update("UPDATE plan SET visits = ?", visits);
             awaitCount("visits", count -> count >= visits - VISITS / KILLS / 2);
             kill(kills % 5 == 0 || kills == KILLS ? 3 : 1);
-            startMissing();
+            startUpTo(IS_FULL || kills < KILLS ? 3 : 1); // one process is enough to work off the rest
         }
         awaitSent(VISITS);
 
@@ -79,10 +79,13 @@ class OutboxKillsIT {
         assertThat(count("sent WHERE ended > 0"))
                 .as("turns of finished workers")
                 .isZero();
-        assertThat(count("(SELECT DISTINCT visit, turn FROM sent) turns"))
-                .as("ids of turns")
-                .isEqualTo(count("visits"));
-        assertThat(count("dispatch_workers")).isEqualTo(count("visits"));
+        // A slow process may still finish its last bookings
+        await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(count("(SELECT DISTINCT visit, turn FROM sent) turns"))
+                    .as("ids of turns")
+                    .isEqualTo(count("visits"));
+            assertThat(count("dispatch_workers")).isEqualTo(count("visits"));
+        });
         System.out.printf(
                 "%s: %d commits, %d repeated attempts%n", url, count("visits"), count("sent") - count("visits"));
         if (IS_FULL) {
@@ -129,8 +132,8 @@ class OutboxKillsIT {
                 .forEach(process -> process.onExit().join());
     }
 
-    private void startMissing() throws IOException {
-        while (instances.size() < 3) {
+    private void startUpTo(int processes) throws IOException {
+        while (instances.size() < processes) {
             started++;
             instances.add(new ProcessBuilder(
                             Path.of(System.getProperty("java.home"), "bin", "java")

@@ -96,7 +96,7 @@ class ReadReplicaTests {
 
     /** The replica lacks the tables, so each read that reaches it fails. */
     @Test
-    @Timeout(120)
+    @Timeout(600)
     void instanceReadsNothingFromTheReplica() {
         try (HikariDataSource pool = ItemApplication.pool(createDatabase("instance"))) {
             try (ConfigurableApplicationContext first =

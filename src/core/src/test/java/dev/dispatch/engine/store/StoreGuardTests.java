@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.worker.Workers;
@@ -207,8 +208,7 @@ class StoreGuardTests {
 
     @Test
     void damagedFileIsRefusedUntouched() throws IOException {
-        start().enlist("Ada", ASLEEP);
-        stop();
+        createStore();
         int page = Objects.requireNonNull(sql().queryForObject(
                         "SELECT rootpage FROM sqlite_master WHERE name = 'dispatch_workers'", Integer.class));
         byte[] content = Files.readAllBytes(file);
@@ -221,11 +221,16 @@ class StoreGuardTests {
 
     @Test
     void schemaOfANewerVersionIsRefused() {
-        start();
-        stop();
+        createStore();
         sql().execute("UPDATE dispatch_history SET version = '99' WHERE version = '2'");
 
         assertRefused(file + " was written by a newer version of Dispatch (schema 99, this one knows 3)");
+    }
+
+    private void createStore() {
+        WorkerTable table = TestDatabase.table(new ApplicationDatabase(TestDatabase.connect(url)));
+        table.open();
+        OpenStores.save(table, "Ada");
     }
 
     private void assertRefused(String line) {

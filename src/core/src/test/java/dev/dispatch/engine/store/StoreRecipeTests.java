@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
@@ -87,12 +89,13 @@ class StoreRecipeTests {
     }
 
     @Test
-    void copyForStagingRunsBesideProduction() throws IOException {
+    void copyRunsBesideProductionAndABackupHasTheWorkersOfItsTime() throws IOException {
         String url = TestDatabase.POSTGRESQL.create(folder);
         Workers<Item> production = start(url);
         production.enlist("Ada", ASLEEP);
         String copy = PostgresqlServer.shared().copy(url);
 
+        String backup = PostgresqlServer.shared().copy(url);
         sql(copy).execute(documented("DELETE FROM dispatch_instances"));
         Workers<Item> staging = start(copy);
         staging.enlist("Staged", ASLEEP);
@@ -102,6 +105,11 @@ class StoreRecipeTests {
         assertThat(names(production)).containsExactly("Ada", "Bo");
         String secret = "SELECT secret FROM dispatch_cluster";
         assertThat(sql(copy).queryForList(secret)).isNotEqualTo(sql(url).queryForList(secret));
+
+        production.terminate("Ada");
+        stop();
+
+        assertThat(names(start(backup))).containsExactly("Ada");
     }
 
     @ParameterizedTest
@@ -123,19 +131,6 @@ class StoreRecipeTests {
         assertThat(NestedExceptionUtils.getMostSpecificCause(refusal))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageContainingAll("a copy", "dispatch_instances");
-    }
-
-    @Test
-    void restoredBackupHasTheWorkersOfItsTime() {
-        String url = TestDatabase.POSTGRESQL.create(folder);
-        Workers<Item> production = start(url);
-        production.enlist("Ada", ASLEEP);
-        String restored = PostgresqlServer.shared().copy(url);
-        production.terminate("Ada");
-        production.enlist("Later", ASLEEP);
-        stop();
-
-        assertThat(names(start(restored))).containsExactly("Ada");
     }
 
     @ParameterizedTest
@@ -173,6 +168,7 @@ class StoreRecipeTests {
     private void migrate(TestDatabase database, String url) throws IOException {
         Resource[] scripts =
                 new PathMatchingResourcePatternResolver().getResources("classpath*:" + database.scripts + "/*.sql");
+        Arrays.sort(scripts, Comparator.comparing(script -> String.valueOf(script.getFilename())));
         if (database != TestDatabase.POSTGRESQL) {
             new ResourceDatabasePopulator(scripts).execute(TestDatabase.connect(url));
             return;

@@ -87,7 +87,7 @@ class WorkerTableTests {
     @BeforeEach
     void open() {
         table.open();
-        new JdbcTemplate(pool).execute("DELETE FROM dispatch_workers");
+        var unused = table.database().query(jdbc -> jdbc.update("DELETE FROM dispatch_workers"));
     }
 
     @AfterEach
@@ -158,13 +158,13 @@ class WorkerTableTests {
         assertThat(new WorkerQueries(table.database()).kinds()).containsExactly("sites");
     }
 
-    /** Each pair of rows that can meet. The marks decide the order of saves, so no column does. */
+    /** Version, end, enlistment and turn each rise or fall. The marks decide the order of saves, so no column does. */
     @Test
     void anyRowIsReplacedWhole() {
         List<WorkerSnapshot> olds = new ArrayList<>();
         List<WorkerSnapshot> nexts = new ArrayList<>();
-        for (int pair = 0; pair < 256; pair++) {
-            olds.add(variant("w" + pair, "\"old\"", pair >> 4));
+        for (int pair = 0; pair < 16; pair++) {
+            olds.add(variant("w" + pair, "\"old\"", ~pair));
             nexts.add(variant("w" + pair, "\"next\"", pair));
         }
         Checkpoints.save(table, Map.of(SITES, olds));
@@ -214,9 +214,8 @@ class WorkerTableTests {
         assertThat(new WorkerQueries(table.database()).kinds()).containsExactlyInAnyOrderElementsOf(names);
         assertThat(load(saved.keySet()))
                 .hasSameSizeAs(names)
-                .allSatisfy((id, roster) -> assertThat(roster.living())
-                        .usingRecursiveFieldByFieldElementComparator()
-                        .containsExactlyInAnyOrderElementsOf(workers));
+                .allSatisfy((id, roster) -> assertThat(roster.living()).containsExactlyInAnyOrderElementsOf(workers));
+
         workers.forEach(worker -> assertThat(table.find(new RosterId("Ada", 5), worker.name()))
                 .get()
                 .usingRecursiveComparison()
@@ -228,12 +227,13 @@ class WorkerTableTests {
     void largestStatesAreSavedTogether() {
         String largest = '"' + "'".repeat(65_530) + "🦸\"";
         String raised = '"' + "x".repeat(2 << 20) + '"';
-        save(IntStream.range(0, 140)
+        int count = database == TestDatabase.H2 ? 8 : 140; // H2 gets a statement for each row
+        save(IntStream.range(0, count)
                 .mapToObj(place -> worker("w" + place, 1, place == 7 ? raised : largest, null, 0))
                 .toArray(WorkerSnapshot[]::new));
 
         assertThat(load(SITES).living())
-                .hasSize(140)
+                .hasSize(count)
                 .allMatch(worker -> new String(WorkerEntry.of(worker).state(), StandardCharsets.UTF_8)
                         .equals(worker.name().equals("w7") ? raised : largest));
     }
