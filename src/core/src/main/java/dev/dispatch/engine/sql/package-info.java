@@ -1,6 +1,6 @@
 /**
  * Access to PostgreSQL, MySQL, MariaDB, SQLite and H2: connections, timeouts, transactions, dialects and migration scripts.
- * Begin with {@link Database}. This package knows no particular table, so both the workers and the heroes use it.
+ * Begin with {@link Database}. This package knows no particular table.
  */
 @NullMarked
 package dev.dispatch.engine.sql;
