@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -92,6 +95,21 @@ public record ApplicationPool(
             }
             return true;
         }
+    }
+
+    /** Estimates how many of these threads wait inside this pool for a connection. */
+    int countQueued(Set<Thread> threads) {
+        int all = waiting.getAsInt();
+        return all == 0
+                ? 0
+                : (int) Math.min(
+                        all, threads.stream().filter(ApplicationPool::isQueued).count());
+    }
+
+    /** Whether a thread is parked in the way that HikariCP parks it. A stack trace would be exact, but stops all threads. */
+    private static boolean isQueued(Thread thread) {
+        Object blocker = LockSupport.getBlocker(thread);
+        return blocker != null && blocker.getClass().getName().startsWith(SynchronousQueue.class.getName());
     }
 
     /** Whether this thread is in a transaction, and so probably holds a connection of some pool. */

@@ -49,6 +49,11 @@ public final class PoolGate {
             return pool;
         }
 
+        /** How many turns the gate admits even if the pool is full. */
+        int guaranteedTurns() {
+            return Math.max(1, pool.size().getAsInt() / 4);
+        }
+
         /** How many turns wait in this lane. */
         int waiting() {
             return waiting.get();
@@ -116,7 +121,7 @@ public final class PoolGate {
         // If a kind has more turns inside than the pool has connections, its turns do not keep their connections
         boolean isSlow = Math.abs(now - lane.foundSlowAt) < SLOW_MILLIS && lane.inside <= size;
         boolean hasRoom = expectedUse < Math.max(1, isSlow ? shareOfTurns - 1 : shareOfTurns);
-        boolean isGuaranteed = turnsInside < Math.max(1, size / 4);
+        boolean isGuaranteed = turnsInside < lane.guaranteedTurns();
         if (!hasRoom && !isGuaranteed) {
             return false;
         }

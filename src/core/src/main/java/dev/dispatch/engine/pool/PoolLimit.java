@@ -2,12 +2,15 @@ package dev.dispatch.engine.pool;
 
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The back pressure of the {@linkplain PoolGate gates} on one kind. While turns wait at a gate, the kind begins only a few more turns than have
- * passed. The others stay in their rosters, where they need no thread and can still be paused. While no turn waits, the limit doubles.
+ * passed. The others stay in their rosters, where they need no thread and can still be paused. While no turn waits, the limit doubles,
+ * up to the ceiling of the {@link PoolBackoff}.
  *
  * <p>The threads of turns call {@link #openTicket}. Only the loop of the kind calls the other methods.
  */
@@ -25,7 +28,8 @@ public final class PoolLimit {
     private final List<PoolGate.Lane> lanes;
     private final int maximum;
     private final InstantSource clock;
-    private final AtomicInteger running = new AtomicInteger();
+    private final PoolBackoff backoff;
+    private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final AtomicInteger endedSinceAdjustment = new AtomicInteger();
     private int limit;
     private long adjustedAt;
@@ -41,6 +45,7 @@ public final class PoolLimit {
         this.lanes = gates.stream().map(PoolGate::newLane).toList();
         this.maximum = maximum;
         this.clock = clock;
+        this.backoff = new PoolBackoff(maximum);
         this.limit = gates.isEmpty() ? maximum : Math.min(maximum, INITIAL_LIMIT);
     }
 
@@ -50,10 +55,10 @@ public final class PoolLimit {
             return null;
         }
         PoolTicket ticket = new PoolTicket(lanes, clock, () -> {
-            running.decrementAndGet();
+            running.remove(Thread.currentThread());
             endedSinceAdjustment.incrementAndGet();
         });
-        running.incrementAndGet();
+        running.add(Thread.currentThread());
         return ticket;
     }
 
@@ -62,33 +67,34 @@ public final class PoolLimit {
         return limit;
     }
 
-    /** Adapts the limit to the queues at the gates. */
+    /** Adapts the limit to the queues at the gates and inside the pools. */
     public void adjust(long now) {
         if (lanes.isEmpty() || Math.abs(now - adjustedAt) < ADJUST_MILLIS) {
             return;
         }
         adjustedAt = now;
         int waiting = lanes.stream().mapToInt(PoolGate.Lane::waiting).sum();
-        int passed = Math.max(0, running.get() - waiting);
+        int passed = Math.max(0, running.size() - waiting);
         // About as many turns will end before the next adjustment, and their successors should be ready
         int spare = SPARE_TURNS + endedSinceAdjustment.getAndSet(0);
-        limit = Math.min(maximum, waiting > 0 ? passed + spare : Math.max(limit, 2 * passed));
-        sampleBottleneck(passed);
+        updateBackoff(passed, now);
+        limit = Math.min(backoff.ceiling(), waiting > 0 ? passed + spare : Math.max(limit, 2 * passed));
+
+        lanes.stream().filter(lane -> lane.waiting() > 0).forEach(lane -> bottleneck = lane.pool());
+        boolean isDelayed = waiting > 0 || backoff.ceiling() < Math.min(maximum, 2 * passed);
+        delayedShare += ((isDelayed ? 1 : 0) - delayedShare) / AVERAGED_ADJUSTMENTS;
     }
 
-    private void sampleBottleneck(int passed) {
-        boolean isDelayed = false;
+    private void updateBackoff(int passed, long now) {
         for (PoolGate.Lane lane : lanes) {
-            ApplicationPool pool = lane.pool();
-            // Turns queue in the pool itself for their later connections, and for those that they take without Spring
-            boolean mayQueueInPool =
-                    Math.min(passed, pool.waiting().getAsInt()) > pool.size().getAsInt();
-            if (lane.waiting() > 0 || mayQueueInPool) {
-                bottleneck = pool;
-                isDelayed = true;
+            int queued = lane.pool().countQueued(running);
+            if (queued > lane.guaranteedTurns()) {
+                bottleneck = lane.pool();
+                backoff.onCongestion(passed - queued, now);
+                return;
             }
         }
-        delayedShare += ((isDelayed ? 1 : 0) - delayedShare) / AVERAGED_ADJUSTMENTS;
+        backoff.onNoCongestion(now);
     }
 
     /** Names the pool that delays turns, and the remedy, for the log. Returns null if no pool does. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -285,19 +286,44 @@ class PoolLimitTests {
         awaitActive(reports, 9);
     }
 
-    @Test
-    void poolIsNamedAlsoIfTurnsBypassTheGate() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void turnsThatWriteAfterACallOfAServiceBackOffAndRecoverSlowly(boolean readsFirst) {
         PoolLimit kind = kind();
+        PoolLimit other = kind();
+        CompletableFuture<Boolean> response = new CompletableFuture<>();
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        AtomicInteger calling = new AtomicInteger();
+        begin(other, 8, end::join);
         begin(kind, 30, () -> {
-            try (Connection connection = pool.getConnection()) {
-                return connection.isValid(0) && end.join();
+            if (readsFirst) {
+                new JdbcTemplate(pool).execute("SELECT 1");
             }
+            calling.incrementAndGet();
+            response.join();
+            try (Connection connection = pool.getConnection()) {
+                connection.isValid(0);
+                written.join();
+            }
+            return end.join();
         });
+        await().pollInterval(Duration.ofMillis(5)).until(() -> now.addAndGet(1_000) > 0 && calling.get() == 30);
+        assertThat(limitAfter(kind, 20)).isEqualTo(60);
+
+        response.complete(true);
+        await().until(() -> threads.stream().filter(PoolLimitTests::isQueued).count() == 20);
         awaitActive(pool, 10);
 
-        limitAfter(kind, 200);
-
+        assertThat(limitAfter(kind, 400)).isEqualTo(7);
         assertThat(kind.describeBottleneck()).endsWith("spring.datasource.hikari.maximum-pool-size can allow more");
+        assertThat(limitAfter(other, 200)).isEqualTo(16);
+        written.complete(true);
+        await().until(() -> pool.getHikariPoolMXBean().getActiveConnections()
+                        + pool.getHikariPoolMXBean().getThreadsAwaitingConnection()
+                == 0);
+        assertThat(limitAfter(kind, 1_000)).isEqualTo(8);
+        assertThat(limitAfter(kind, 5_000)).isEqualTo(19);
+        assertThat(limitAfter(kind, 10_000)).isEqualTo(60);
     }
 
     @Test
