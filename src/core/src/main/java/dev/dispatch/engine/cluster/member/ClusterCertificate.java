@@ -54,7 +54,7 @@ final class ClusterCertificate {
         KeyStore store = Objects.requireNonNull(bundle.getStores().getKeyStore());
         try {
             if (context.getProvider().getName().equals("SunJSSE")) {
-                KeyManager keys = new EdDsaKeyManager(
+                KeyManager keys = new EdDsaKeys(
                         (PrivateKey) store.getKey(ALIAS, new char[0]), (X509Certificate) store.getCertificate(ALIAS));
                 context.init(new KeyManager[] {keys}, bundle.getManagers().getTrustManagers(), null);
             }

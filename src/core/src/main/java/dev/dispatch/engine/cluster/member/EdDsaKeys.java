@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Presents one Ed25519 key to the TLS of the JDK, which ignores the key unless its algorithm is called "EdDSA". A key store would
  * return the key of the first security provider, and Bouncy Castle calls the algorithm "Ed25519".
  */
-final class EdDsaKeyManager extends X509ExtendedKeyManager {
+final class EdDsaKeys extends X509ExtendedKeyManager {
     private static final String TYPE = "EdDSA";
 
     private final PrivateKey key;
     private final X509Certificate certificate;
 
-    EdDsaKeyManager(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
+    EdDsaKeys(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
         KeyFactory jdk = KeyFactory.getInstance(TYPE, "SunEC");
         this.key = jdk.generatePrivate(new PKCS8EncodedKeySpec(key.getEncoded()));
         this.certificate = new CertificateWithKey(
