@@ -73,7 +73,7 @@ public final class WriteBehindLoop extends StoreLoop {
         return Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * last));
     }
 
-    /** The turns of heroes need no save, because a cold start replays them. */
+    /** The turns at a center need no save, because a cold start replays them. */
     @Override
     boolean maySkipLastSave() {
         return status.unsaved() == 0 && !isRestoringRows;
