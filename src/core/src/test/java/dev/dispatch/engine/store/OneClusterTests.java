@@ -120,6 +120,7 @@ class OneClusterTests {
                 .results()
                 .map(MatchResult::group)
                 .toList();
+        assertThat(reasons).anyMatch(reason -> reason.contains("discovery"));
         assertThat(IntStream.range(1, reasons.size()))
                 .noneMatch(i ->
                         reasons.get(i).contains("discovery") && reasons.get(i).equals(reasons.get(i - 1)));
@@ -209,12 +210,11 @@ class OneClusterTests {
     }
 
     @Test
-    void instanceThatDiscoversNobodyJoinsTheListAndAStopLeavesIt() {
+    void joinListsAnInstanceAndStopRemovesItWithItsRow() {
         String url = TestDatabase.POSTGRESQL.create(folder);
-        ConfigurableApplicationContext first = start(url);
-        workers(first).enlist("Bob", ASLEEP);
-        ConfigurableApplicationContext second = start(url);
-        assertThat(workers(second).enlist("Bob", ASLEEP)).isFalse();
+        int port = FreePorts.first();
+        ConfigurableApplicationContext first = start(url, at(port));
+        ConfigurableApplicationContext second = start(url, at(FreePorts.first(), port));
         await().until(() -> listed(url).split(" ").length == 2);
         String both = listed(url);
 
@@ -228,6 +228,16 @@ class OneClusterTests {
         assertThat(sql.queryForList("SELECT process FROM dispatch_instances", String.class))
                 .containsExactly(listed(url));
         assertThat(workers(second).enlist("Ada", ASLEEP)).isTrue();
+    }
+
+    @Test
+    void instanceThatDiscoversNobodyJoinsTheListedOne() {
+        String url = TestDatabase.SQLITE.create(folder);
+        ConfigurableApplicationContext first = start(url);
+        workers(first).enlist("Ada", ASLEEP);
+
+        assertThat(workers(start(url)).enlist("Ada", ASLEEP)).isFalse();
+        assertThat(listed(url).split(" ")).hasSize(2);
     }
 
     @Test

@@ -43,7 +43,7 @@ final class TlsChannel {
     private final Executor handshakes;
     private final ByteBuffer answerWithoutTls;
     private volatile boolean lacksTls;
-    private volatile boolean runHandshakeTaskss;
+    private volatile boolean isRunningTasks;
     private volatile boolean established;
 
     private TlsChannel(Channel channel, SSLEngine engine, Executor handshakes, byte[] answerWithoutTls) {
@@ -80,7 +80,7 @@ final class TlsChannel {
         for (Runnable step = engine.getDelegatedTask(); step != null; step = engine.getDelegatedTask()) {
             step.run();
         }
-        runHandshakeTaskss = false;
+        isRunningTasks = false;
         channel.inboundPipeline().wakeup();
         channel.outboundPipeline().wakeup();
     }
@@ -138,7 +138,7 @@ final class TlsChannel {
 
         private HandlerStatus decrypt() throws IOException {
             while (passOn()) {
-                if (runHandshakeTaskss) {
+                if (isRunningTasks) {
                     return BLOCKED;
                 }
                 if (established && !src.hasRemaining()) {
@@ -154,7 +154,7 @@ final class TlsChannel {
                 }
                 SSLEngineResult.HandshakeStatus handshake = result.getHandshakeStatus();
                 if (handshake == NEED_TASK) {
-                    runHandshakeTaskss = true;
+                    isRunningTasks = true;
                     handshakes.execute(TlsChannel.this::runHandshakeTasks);
                     return BLOCKED;
                 }
@@ -203,7 +203,7 @@ final class TlsChannel {
 
         /** Blocks while the handshake waits. The previous handler reports DIRTY meanwhile, which would keep the thread busy. */
         private HandlerStatus encrypt() throws IOException {
-            while (!runHandshakeTaskss) {
+            while (!isRunningTasks) {
                 if (!src.hasRemaining() && engine.getHandshakeStatus() != NEED_WRAP) {
                     return CLEAN;
                 }
