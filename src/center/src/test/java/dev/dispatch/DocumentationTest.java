@@ -166,6 +166,9 @@ class DocumentationTest {
         settings.putAll(
                 Map.of("dispatch.enabled", "true", "dispatch.web.role", "DISPATCH", "dispatch.web.local", "false"));
         settings.put("dispatch.web.trace-url", "");
+        // The former names have a table of their own
+        settings.put("dispatch.instance-name", settings.remove("dispatch.city"));
+        settings.put("dispatch.cluster.minimum-instances", settings.remove("dispatch.cluster.minimum-centers"));
 
         assertThat(documentedSettings("reference.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }
@@ -175,6 +178,8 @@ class DocumentationTest {
         Map<String, String> settings = new HashMap<>(settings("dispatch", DispatchProperties.class));
         settings.putAll(settings("dispatch", CenterProperties.class));
         settings.keySet().removeAll(List.of("dispatch.store.data-source", "dispatch.store.initialize-schema"));
+        // Centers use the names with city and centers
+        settings.keySet().removeAll(List.of("dispatch.instance-name", "dispatch.cluster.minimum-instances"));
         settings.put("dispatch.store.acknowledge", "memory"); // from its application.yaml
 
         assertThat(documentedSettings("center/configuration.md")).containsExactlyInAnyOrderEntriesOf(settings);

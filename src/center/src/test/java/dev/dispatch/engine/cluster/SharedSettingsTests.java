@@ -51,7 +51,7 @@ class SharedSettingsTests extends SharedClusterTest {
         LocalInstance self = youngest.centers().instances().self();
         MemberLifecycle membership = youngest.bean(MemberLifecycle.class);
 
-        ReflectionTestUtils.setField(self, "city", cluster.centers().get(0).city());
+        ReflectionTestUtils.setField(self, "name", cluster.centers().get(0).city());
         membership.rejoin(self);
         ReflectionTestUtils.setField(
                 youngest.hazelcast().getCluster().getLocalMember(),

@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The settings of the engine.
  *
  * @param instanceName the name of this instance; by default its host and port, such as shop-7d9f:5701
- * @param city an alias of instance-name, which wins if both are set
+ * @param city an alias of instance-name; ignored if that is set
  * @param bindAddress the address on which this instance listens; with the discovery database, by default the one that leads to the database
  * @param password must be the same for all instances of a cluster; empty is unset
  */
@@ -107,7 +107,7 @@ public record DispatchProperties(
      * @param port the first port to try for traffic between instances
      * @param backups how many backups each worker has, which is how many instances can be lost at once
      * @param minimumInstances with fewer instances, no turns are taken and changes are refused
-     * @param minimumCenters an alias of minimum-instances, which wins if both are set
+     * @param minimumCenters an alias of minimum-instances; ignored if that is set
      * @param failureDetection how long an instance may be silent until the others take over its workers, in whole seconds
      * @param tls whether instances encrypt their traffic and authenticate each other; by default beyond loopback, or with an SSL bundle
      * @param sslBundle the name of an SSL bundle for that; by default the key comes from the store, or else from the password

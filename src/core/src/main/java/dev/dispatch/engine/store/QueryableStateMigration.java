@@ -2,8 +2,10 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.sql.Database;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
 /**
@@ -23,33 +25,38 @@ final class QueryableStateMigration {
     private record Row(String kind, int roster, String name, String state) {}
 
     private final Database database;
+    private final Set<String> migratedKinds = new HashSet<>();
 
     QueryableStateMigration(Database database) {
         this.database = database;
     }
 
-    /**
-     * Does nothing if the store has a mark, because the instance that saved the mark has run this migration before. The version of the tables
-     * would not tell that, because a team may run the scripts itself.
-     */
-    void runIfPending() {
-        String anyMark = "SELECT 1 FROM dispatch_marks" + database.dialect().limit(1);
-        if (!database.query(jdbc -> jdbc.queryForList(anyMark)).isEmpty()) {
-            return;
+    /** Migrates only this kind, because an application that shares the tables may still run the first release. */
+    void runIfPending(String kind) {
+        if (!migratedKinds.contains(kind) && !hasMark(kind)) {
+            List<Row> page = pageAfter(new Row(kind, -1, "", ""));
+            while (!page.isEmpty()) {
+                rewrite(page);
+                page = pageAfter(page.get(page.size() - 1));
+            }
         }
-        List<Row> page = pageAfter(new Row("", -1, "", ""));
-        while (!page.isEmpty()) {
-            rewrite(page);
-            page = pageAfter(page.get(page.size() - 1));
-        }
+        migratedKinds.add(kind);
+    }
+
+    /** An instance saves a mark only after this migration. The version of the tables proves nothing, because a team may run the scripts itself. */
+    private boolean hasMark(String kind) {
+        String anyMark = "SELECT 1 FROM dispatch_marks WHERE kind = ?"
+                + database.dialect().limit(1);
+        return !database.query(jdbc -> jdbc.queryForList(anyMark, kind)).isEmpty();
     }
 
     private List<Row> pageAfter(Row last) {
-        return database.query(jdbc -> JdbcClient.create(jdbc)
+        List<Row> page = database.query(jdbc -> JdbcClient.create(jdbc)
                 .sql(WorkerPages.selectPage(database.dialect(), COLUMNS, PAGE_ROWS))
                 .params(Map.of("kind", last.kind(), "roster", last.roster(), "name", last.name()))
                 .query((row, index) -> new Row(row.getString(1), row.getInt(2), row.getString(3), row.getString(4)))
                 .list());
+        return page.stream().filter(row -> row.kind().equals(last.kind())).toList();
     }
 
     private void rewrite(List<Row> page) {

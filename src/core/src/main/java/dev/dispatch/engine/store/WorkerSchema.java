@@ -77,9 +77,11 @@ final class WorkerSchema {
         return database;
     }
 
-    /** Creates or upgrades the tables, unless they are up to date. */
+    /** Upgrades the store if it lacks a table. Otherwise it does not touch {@code dispatch_workers}, so a lock there delays no heartbeat. */
     void migrate() {
-        upgradeFrom(version());
+        if (!database.query(this::tables).containsAll(TABLES)) {
+            upgradeFrom(version());
+        }
     }
 
     /** Whether the first release, which supported only two databases, may have written this store. */
@@ -97,13 +99,18 @@ final class WorkerSchema {
      * may have dropped a table that the history still lists.
      */
     private int version(JdbcTemplate jdbc) {
+        List<String> tables = tables(jdbc);
+        return (int) scripts().stream()
+                .takeWhile(script -> tables.containsAll(script.tables()) && hasColumns(jdbc, script.columns()))
+                .count();
+    }
+
+    private List<String> tables(JdbcTemplate jdbc) {
         List<String> tables = database.tables(jdbc);
         if (tables.contains(HISTORY)) {
             schema().version(database, jdbc); // refuses a newer one
         }
-        return (int) scripts().stream()
-                .takeWhile(script -> tables.containsAll(script.tables()) && hasColumns(jdbc, script.columns()))
-                .count();
+        return tables;
     }
 
     private static boolean hasColumns(JdbcTemplate jdbc, List<WorkerColumn> columns) {

@@ -35,12 +35,14 @@ class WorkerTable implements FencedTable {
     private final WorkerPages pages;
     private final EmbeddedCommits embedded;
     private final EndedWorkerCleanup cleanup;
+    private final QueryableStateMigration stateMigration;
     private final BatchSize batchSize = new BatchSize();
 
     /** The kinds of this application. Null once the table has been checked for workers of other kinds. */
     private @Nullable Set<String> kindsToCheck;
 
     private boolean wasOpened;
+    private boolean mayHaveOldStates;
 
     /** Null unless {@link #isolate} was called. */
     private @Nullable Map<RosterId, Mark> isolatedMarks;
@@ -54,6 +56,7 @@ class WorkerTable implements FencedTable {
         this.pages = new WorkerPages(database, batchSize);
         this.embedded = new EmbeddedCommits(database);
         this.cleanup = new EndedWorkerCleanup(database);
+        this.stateMigration = new QueryableStateMigration(database);
     }
 
     @Override
@@ -71,9 +74,7 @@ class WorkerTable implements FencedTable {
         schema.upgradeFrom(version);
         if (!wasOpened) {
             schema.requireAccess();
-            if (version > 0 && schema.mayBeOfFirstRelease()) {
-                new QueryableStateMigration(database).runIfPending();
-            }
+            mayHaveOldStates = version > 0 && schema.mayBeOfFirstRelease();
         }
         wasOpened = true;
     }
@@ -153,6 +154,9 @@ class WorkerTable implements FencedTable {
 
     @Override
     public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
+        if (mayHaveOldStates) {
+            empty.keySet().forEach(roster -> stateMigration.runIfPending(roster.kind()));
+        }
         pages.fill(empty, now, receiver);
     }
 }

@@ -13,9 +13,11 @@ import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
+import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
@@ -297,6 +299,12 @@ class ApplicationDatabaseTests {
         WorkerTable table = teamRunsScripts ? tableThatRunsNoScripts(pool(url)) : table(pool(url));
 
         table.open();
+        table.fill(Map.of(new RosterId("other", 5), WorkerRoster.stored(Mark.NONE, 1)), 0, filled -> {});
+        assertThat(sql(url).queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
+                .as("the states of a kind that only another application has")
+                .containsExactly(state);
+
+        table.fill(Map.of(SITES, WorkerRoster.stored(Mark.NONE, 1)), 0, filled -> {});
 
         assertThat(sql(url).queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
                 .containsExactly("\"\uFFFD\"");
