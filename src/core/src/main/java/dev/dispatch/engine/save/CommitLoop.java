@@ -10,6 +10,7 @@ import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.SaveLog.Summary;
 import dev.dispatch.engine.save.RosterRequests.Answers;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.engine.sql.StoreException;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
@@ -204,8 +205,16 @@ public final class CommitLoop extends StoreLoop implements Committer {
             if (mayStop && status.unsaved() == 0) {
                 return DONE;
             }
-            maintenance.run(owned.ids(), Set.of());
-            status.succeeded();
+            try {
+                maintenance.run(owned.ids(), Set.of());
+            } catch (StoreException e) {
+                commit.forgetFailure(); // reads fail too, so the next successful read ends this outage
+                throw e;
+            }
+            // A database that is read-only or full still answers reads
+            if (!commit.hasFailed()) {
+                status.succeeded();
+            }
         }
         return STANDBY_MILLIS;
     }

@@ -74,6 +74,10 @@ final class GroupCommit {
         return hasFailed;
     }
 
+    void forgetFailure() {
+        hasFailed = false;
+    }
+
     private Map<RosterId, Checkpoint> takeCheckpoints(
             Collection<RosterId> ids, Map<RosterId, List<Rejection>> rejected) {
         return requests.submit(ids, id -> new SaveCommand.TakeCheckpoint(rejected.getOrDefault(id, List.of())));

@@ -94,8 +94,9 @@ class CommitLoopTests {
     @Test
     void instanceThatMayNotActNoticesTheEndOfAnOutage() {
         enlist("Ada");
-        readsFail = writesFail = true;
+        writesFail = true;
         review();
+        readsFail = true;
         cluster.permit = Permit.denied("Cut off");
         review();
         assertThat(status.outage()).isNotNull();
@@ -106,6 +107,19 @@ class CommitLoopTests {
         assertThat(status.outage()).isNull();
         assertThat(status.failure()).isNull();
         assertThat(rows.workers).isEmpty();
+    }
+
+    @Test
+    void readsOfAnInstanceThatMayNotActDoNotEndAnOutageOfWrites() {
+        enlist("Ada");
+        writesFail = true;
+        review();
+        review();
+
+        cluster.permit = Permit.denied("Cut off");
+        review();
+
+        assertThat(status.outage()).isNotNull();
     }
 
     @Test
