@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the calls of an application on a roster. It deduplicates repeated commands, and decides whether a call or a turn
@@ -73,6 +74,25 @@ final class CallHandler {
             boolean isEqual,
             Deadline next,
             long now) {
+        Update answer = checkUpdate(command, name, enlistedAt, revision, now);
+        if (answer != null) {
+            return answer;
+        }
+        int slot = workers.find(name);
+        WorkerEntry entry = workers.entry(slot);
+        deferWakeUp(now);
+        statistics.recordWaitIfOverdue(slot, now);
+        lifecycle.update(slot, entry, state, isEqual, next, now);
+        return remember(command, Update.MADE, now);
+    }
+
+    Update refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
+        Update answer = checkUpdate(command, name, enlistedAt, revision, now);
+        return answer != null ? answer : remember(command, Update.OUTDATED, now);
+    }
+
+    /** Answers an update that is a duplicate or has a conflict. Returns null if the update can be made. */
+    private @Nullable Update checkUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
         Integer earlierAnswer = roster.processedCommands().answerTo(command, now);
         if (earlierAnswer != null) {
             return Update.values()[earlierAnswer];
@@ -99,10 +119,7 @@ final class CallHandler {
             // The turn comes first, or it would wait for one save after the other
             return remember(command, Update.OUTDATED, now);
         }
-        deferWakeUp(now);
-        statistics.recordWaitIfOverdue(slot, now);
-        lifecycle.update(slot, entry, state, isEqual, next, now);
-        return remember(command, Update.MADE, now);
+        return null;
     }
 
     int reschedule(List<NewDeadline> deadlines) {

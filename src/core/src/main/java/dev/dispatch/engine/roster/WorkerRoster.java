@@ -129,6 +129,11 @@ public final class WorkerRoster extends Roster {
         return calls.update(command, name, enlistedAt, revision, state, isEqual, next, now);
     }
 
+    /** Has the effects of an {@link #update} that meets a conflict, even if this copy sees none. */
+    public Update refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
+        return calls.refuseUpdate(command, name, enlistedAt, revision, now);
+    }
+
     /** Sets new deadlines, and returns their number. Skips workers that are running, or have another revision. Idempotent. */
     public int reschedule(List<NewDeadline> deadlines) {
         return calls.reschedule(deadlines);

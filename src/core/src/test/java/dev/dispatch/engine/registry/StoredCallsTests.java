@@ -6,18 +6,24 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Rejection;
+import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -107,13 +113,47 @@ class StoredCallsTests {
         assertFails("prefer-stored", "The store rejects Ada (too long); the change is made, but only in memory");
     }
 
+    @Test
+    void staleBackupDoesNotMakeAnUpdateThatTheOwnerHasRefused() {
+        enlist("memory");
+        WorkerRoster backup = cluster.roster();
+        load(1);
+        enlist("memory");
+        WorkerSnapshot read = Objects.requireNonNull(backup.find("Ada"));
+        var unused = update(read).run(cluster.roster()); // the backup misses this change
+
+        assertThat(call("stored", update(read))).isEqualTo(WorkerRoster.Update.OUTDATED.ordinal());
+        Call sent = (Call) cluster.received.get(cluster.received.size() - 1);
+        Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));
+
+        assertThat(backup.find("Ada")).isEqualTo(read);
+    }
+
+    private static RosterCommand<Integer> update(WorkerSnapshot read) {
+        return new WorkerCommand.UpdateWorker(
+                UUID.randomUUID(),
+                read.name(),
+                read.enlistedAt(),
+                WorkerEntry.of(read).revision(),
+                new byte[] {'2'},
+                false,
+                5,
+                1,
+                5,
+                2);
+    }
+
     private int enlist(String acknowledge) {
+        return call(acknowledge, FakeCluster.enlistCommand("Ada"));
+    }
+
+    private int call(String acknowledge, RosterCommand<Integer> command) {
         DispatchProperties properties =
                 TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
         RosterClient client =
                 new RosterClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
         return new StoredCalls(FakeCluster.ROSTER.kind(), client, cluster.acknowledgments)
-                .sum(Map.of(FakeCluster.ROSTER.key(), FakeCluster.enlistCommand("Ada")));
+                .sum(Map.of(FakeCluster.ROSTER.key(), command));
     }
 
     private void assertFails(String acknowledge, String message) {

@@ -62,7 +62,7 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
 
     private final transient Request request;
     private transient volatile @Nullable Committer committer;
-    private transient volatile @Nullable RosterCommand<Integer> executed;
+    private transient volatile @Nullable RosterCommand<Integer> backupCommand;
 
     public Call(Request request) {
         this.request = request;
@@ -115,8 +115,9 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
     }
 
     private int execute(RosterCommand<Integer> command, WorkerRoster roster) {
-        executed = command;
-        return command.run(roster);
+        Integer answer = command.run(roster);
+        backupCommand = command.forBackups(answer);
+        return answer;
     }
 
     private static Reply ran(Status status, int answer) {
@@ -127,6 +128,6 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
     @Override
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
     public @Nullable EntryProcessor<Integer, Roster, Reply> getBackupProcessor() {
-        return (EntryProcessor<Integer, Roster, Reply>) (Object) executed;
+        return (EntryProcessor<Integer, Roster, Reply>) (Object) backupCommand;
     }
 }

@@ -61,6 +61,7 @@ public final class ProtocolTypes {
                 Acknowledgments.TYPE,
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
+                recordType("dispatch.refuse-update", WorkerCommand.RefuseUpdate.class),
                 recordType("dispatch.call-reply", Call.Reply.class),
                 recordType("dispatch.find-stored-mark", WorkerCommand.FindStoredMark.class),
                 recordType("dispatch.mark", Mark.class),

@@ -26,6 +26,11 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         return false;
     }
 
+    /** What the backups of a stored roster run after the owner has given this answer. */
+    default RosterCommand<R> forBackups(R answer) {
+        return this;
+    }
+
     @Override
     default @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
         Roster roster = entry.getValue();

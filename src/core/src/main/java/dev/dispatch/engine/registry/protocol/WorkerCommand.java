@@ -37,6 +37,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         public Integer run(WorkerRoster roster) {
             return roster.runAwaited(() -> command.run(roster));
         }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return command.isConflict(answer) ? new Awaited(command.forBackups(answer)) : this;
+        }
     }
 
     /** A query that has no answer until the roster {@linkplain WorkerRoster#isComparedIn is compared} in an epoch. */
@@ -105,6 +110,23 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public boolean isConflict(Integer answer) {
             return answer != WorkerRoster.Update.MADE.ordinal();
+        }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision, now) : this;
+        }
+    }
+
+    /**
+     * Replays an {@link UpdateWorker} that the owner has refused. A backup that has missed a change may see no conflict. It must not make the
+     * update, because the caller retries with a new command, and a failover would then apply the change twice.
+     */
+    record RefuseUpdate(UUID command, String name, long enlistedAt, long revision, long now)
+            implements WorkerCommand<Integer> {
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.refuseUpdate(command, name, enlistedAt, revision, now).ordinal();
         }
     }
 
