@@ -120,12 +120,12 @@ public final class RosterClient implements RosterAccess {
 
     private <R> Map<Integer, R> deliver(Map<Integer, ? extends RosterCommand<R>> commands, long start, int ticket) {
         Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
-        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, command)));
+        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, command.operation())));
         Map<Integer, R> answers = new HashMap<>();
         commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable R>> repeat = () -> {
                 gate().confirmChange(ticket);
-                return rosters.submit(key, command);
+                return rosters.submit(key, command.operation());
             };
             answers.put(key, retrier.await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
         });

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Permit;
-import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
@@ -14,6 +14,7 @@ import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Rejection;
+import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -26,6 +27,8 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a call returns or fails, and what it says then. The tests play the part of the commit loop. */
 class StoredCallsTests {
@@ -113,8 +116,9 @@ class StoredCallsTests {
         assertFails("prefer-stored", "The store rejects Ada (too long); the change is made, but only in memory");
     }
 
-    @Test
-    void staleBackupDoesNotMakeAnUpdateThatTheOwnerHasRefused() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void staleBackupDoesNotMakeAnUpdateThatTheOwnerHasRefused(boolean hasStore) {
         enlist("memory");
         WorkerRoster backup = cluster.roster();
         load(1);
@@ -122,8 +126,13 @@ class StoredCallsTests {
         WorkerSnapshot read = Objects.requireNonNull(backup.find("Ada"));
         var unused = update(read).run(cluster.roster()); // the backup misses this change
 
-        assertThat(call("stored", update(read))).isEqualTo(WorkerRoster.Update.OUTDATED.ordinal());
-        Call sent = (Call) cluster.received.get(cluster.received.size() - 1);
+        int answer = hasStore
+                ? call("stored", update(read))
+                : client("memory").execute(FakeCluster.ROSTER.key(), update(read));
+
+        assertThat(answer).isEqualTo(WorkerRoster.Update.OUTDATED.ordinal());
+        @SuppressWarnings("unchecked") // all operations are on rosters
+        var sent = (EntryProcessor<Integer, Roster, ?>) cluster.received.get(cluster.received.size() - 1);
         Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));
 
         assertThat(backup.find("Ada")).isEqualTo(read);
@@ -148,12 +157,14 @@ class StoredCallsTests {
     }
 
     private int call(String acknowledge, RosterCommand<Integer> command) {
+        return new StoredCalls(FakeCluster.ROSTER.kind(), client(acknowledge), cluster.acknowledgments)
+                .sum(Map.of(FakeCluster.ROSTER.key(), command));
+    }
+
+    private RosterClient client(String acknowledge) {
         DispatchProperties properties =
                 TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
-        RosterClient client =
-                new RosterClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
-        return new StoredCalls(FakeCluster.ROSTER.kind(), client, cluster.acknowledgments)
-                .sum(Map.of(FakeCluster.ROSTER.key(), command));
+        return new RosterClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
     }
 
     private void assertFails(String acknowledge, String message) {

@@ -46,8 +46,9 @@ final class SimulateWorkers {
         long done = 0;
         int violations = 0;
         for (; done < count.orElse(Long.MAX_VALUE) && System.nanoTime() - start < nanos; done++) {
+            FaultScript script = options.contains("--scripted") ? scriptOf(first + done) : bug.script;
             WorkerSimulation simulation = new WorkerSimulation(
-                    first + done, bug, bug.script, options.contains("--trace") ? System.out::println : null);
+                    first + done, bug, script, options.contains("--trace") ? System.out::println : null);
             Throwable failure = simulation.run();
             if (failure != null) {
                 violations++;
@@ -67,6 +68,10 @@ final class SimulateWorkers {
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start),
                 violations);
         return violations == 0;
+    }
+
+    private static FaultScript scriptOf(long seed) {
+        return FaultScript.values()[Math.floorMod(seed, FaultScript.values().length)];
     }
 
     /** Returns whether each bug breaks its invariant. */

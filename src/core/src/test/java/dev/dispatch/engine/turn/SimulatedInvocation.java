@@ -8,6 +8,7 @@ import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
+import dev.dispatch.engine.registry.protocol.UpdateOperation;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Roster;
@@ -175,7 +176,9 @@ final class SimulatedInvocation<R extends @Nullable Object> {
 
     @Override
     public String toString() {
-        Object command = processor instanceof Call call ? call.request().command() : processor;
+        Object command = processor instanceof Call call
+                ? call.request().command()
+                : processor instanceof UpdateOperation update ? update.command() : processor;
         return "%s of %s for roster %d"
                 .formatted(
                         command instanceof SaveCommand.Compare

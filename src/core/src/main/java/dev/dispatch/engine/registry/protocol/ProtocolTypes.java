@@ -44,6 +44,7 @@ public final class ProtocolTypes {
     /** The types for rosters of applications. */
     public static List<CompactType<?>> ofWorkers() {
         var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
+        var update = recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class);
         var call = recordType("dispatch.call", Call.Request.class);
         return with(
                 roster(new WorkerRoster(), WorkerRosterSnapshot.class, WorkerRoster::extras, WorkerRoster::of),
@@ -101,7 +102,12 @@ public final class ProtocolTypes {
                 recordType("dispatch.turn-results", Results.class),
                 recordType("dispatch.turn-exchange", Exchange.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
-                recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class),
+                update,
+                new CompactType<>(
+                        "dispatch.update-operation",
+                        new UpdateOperation(update.specimen()),
+                        in -> new UpdateOperation(update.read(in)),
+                        (out, each) -> update.write(out, each.command())),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
                 recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),
                 recordType("dispatch.list-names", RosterQuery.ListNames.class),

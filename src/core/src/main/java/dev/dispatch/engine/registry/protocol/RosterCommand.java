@@ -26,8 +26,13 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         return false;
     }
 
-    /** What the backups of a stored roster run after the owner has given this answer. */
+    /** What the backups run after the owner has given this answer. */
     default RosterCommand<R> forBackups(R answer) {
+        return this;
+    }
+
+    /** What carries one copy of this command to the owner, unless a {@link Call} does. Override it together with {@link #forBackups}. */
+    default EntryProcessor<Integer, Roster, @Nullable R> operation() {
         return this;
     }
 

@@ -116,6 +116,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         public RosterCommand<Integer> forBackups(Integer answer) {
             return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision, now) : this;
         }
+
+        @Override
+        public EntryProcessor<Integer, Roster, @Nullable Integer> operation() {
+            return new UpdateOperation(this);
+        }
     }
 
     /**
