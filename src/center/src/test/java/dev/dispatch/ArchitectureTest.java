@@ -49,6 +49,7 @@ class ArchitectureTest {
             "engine.table",
             "engine.history",
             "engine.roster",
+            "engine.roster.application",
             "engine.schedule",
             "registry",
             "worker",
@@ -146,7 +147,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "dev.dispatch.engine.table",
                     "dev.dispatch.engine.history",
-                    "dev.dispatch.engine.roster",
+                    "dev.dispatch.engine.roster..",
                     "dev.dispatch.center.replay")
             .should()
             .onlyDependOnClassesThat()
@@ -155,7 +156,7 @@ class ArchitectureTest {
                     "org.jspecify..",
                     "dev.dispatch.engine.table",
                     "dev.dispatch.engine.history",
-                    "dev.dispatch.engine.roster",
+                    "dev.dispatch.engine.roster..",
                     "dev.dispatch.center.replay");
 
     @ArchTest

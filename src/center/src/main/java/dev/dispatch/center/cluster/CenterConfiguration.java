@@ -67,7 +67,7 @@ class CenterConfiguration {
             CenterProperties settings,
             InstantSource clusterClock) {
         InetAddress bind = ListenAddress.bindAddress(properties);
-        int port = HttpAddress.choosePort(settings, bind, port(instance.city()));
+        int port = HttpAddress.choosePort(settings, bind, port(instance.name()));
         // Behind published ports, the public URL is known only once a browser uses it; behind a service, all centers
         // have its URL
         boolean isUrlPublic = settings.publicUrl() != null

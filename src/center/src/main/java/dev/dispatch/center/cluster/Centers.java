@@ -66,7 +66,7 @@ public class Centers {
     /** Centers that have claimed a city but are not among {@link #all} yet. A new one may be missing for a moment. */
     public List<Center> joining() {
         Set<UUID> starting =
-                instances.present().stream().filter(id -> find(id).isEmpty()).collect(Collectors.toSet());
+                instances.memberIds().stream().filter(id -> find(id).isEmpty()).collect(Collectors.toSet());
         if (!starting.isEmpty()) {
             var unused = claimsQuery.run(claims::all, Instances.RETENTION).thenAccept(all -> latestClaims = all);
         }
@@ -83,7 +83,7 @@ public class Centers {
 
     /** Centers lost within the last minute whose city no other center has claimed since, by the time of their last status. */
     public List<Center> lost() {
-        Set<UUID> present = instances.present();
+        Set<UUID> present = instances.memberIds();
         Set<String> taken = Stream.concat(all().stream(), joining().stream())
                 .map(Center::city)
                 .collect(Collectors.toSet());

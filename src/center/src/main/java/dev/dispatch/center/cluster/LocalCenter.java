@@ -42,7 +42,7 @@ public class LocalCenter {
     }
 
     public String city() {
-        return instance.city();
+        return instance.name();
     }
 
     public int port() {

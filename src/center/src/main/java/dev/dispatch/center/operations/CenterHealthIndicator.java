@@ -60,7 +60,7 @@ class CenterHealthIndicator extends AbstractHealthIndicator {
         boolean loaded = rosters.wereLoaded();
         boolean rebalanced = active && backups.wereBackupsSafe();
         builder.status(rebalanced && enough && reachable && loaded ? Status.UP : Status.OUT_OF_SERVICE)
-                .withDetail("city", self.city())
+                .withDetail("city", self.name())
                 .withDetail("active", active)
                 .withDetail("enoughCenters", enough)
                 .withDetail("address", self.address() + (reachable ? "" : " is no longer an address of this machine"));

@@ -4,7 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.cluster.FreezeDetector;
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.LifecyclePhase;
@@ -22,7 +22,7 @@ import org.springframework.stereotype.Component;
 @Component
 class PatrolLifecycle implements SmartLifecycle {
     private final HazelcastInstance hazelcast;
-    private final InstanceGate gate;
+    private final Gate gate;
     private final PatrolLoop loop;
     private final PlannedTerminations terminations;
     private final TaskFailures failures;

@@ -10,7 +10,7 @@ import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Map.Entry;
@@ -96,15 +96,15 @@ public interface HeroCommand<R> extends RosterCommand<R> {
     }
 
     /** Enlists one worker, and answers its state; no worker if the name is taken. */
-    record EnlistOne(UUID command, String name, long now, Kind<?> kind) implements HeroCommand<WorkerLookup> {
+    record EnlistOne(UUID command, String name, long now, Kind<?> kind) implements HeroCommand<WorkerLookupResult> {
         @Override
-        public WorkerLookup run(HeroRoster roster) {
+        public WorkerLookupResult run(HeroRoster roster) {
             if (roster.enlist(command, List.of(name), now, kind) == 0) {
-                return WorkerLookup.UNKNOWN;
+                return WorkerLookupResult.UNKNOWN;
             }
             WorkerSnapshot worker = roster.find(name);
             // null if it has ended since the first answer
-            return new WorkerLookup(worker == null ? kind.newcomer(name, now) : worker, null, List.of());
+            return new WorkerLookupResult(worker == null ? kind.newcomer(name, now) : worker, null, List.of());
         }
     }
 

@@ -8,7 +8,7 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.WorkerPager;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
@@ -115,7 +115,7 @@ public class HeroRegistry {
     public boolean terminate(String name) {
         // One of two spellings at most: a repeated call must not terminate the other worker
         String known = WorkerName.spellings(name)
-                .reduce((given, spaced) -> lookUp(given).equals(WorkerLookup.UNKNOWN) ? spaced : given)
+                .reduce((given, spaced) -> lookUp(given).equals(WorkerLookupResult.UNKNOWN) ? spaced : given)
                 .orElseThrow();
         return terminate(WorkerSelection.named(List.of(known))) > 0;
     }
@@ -136,9 +136,9 @@ public class HeroRegistry {
         List<String> selected = selection.names();
         if (selected.size() == terminated && terminated <= MAX_SINGLE_EVENTS) {
             selected.forEach(
-                    name -> events.publishEvent(new HeroEvent.Terminated(name, rosters.cityOf(rosters.key(name)))));
+                    name -> events.publishEvent(new HeroEvent.Terminated(name, rosters.ownerName(rosters.key(name)))));
         } else if (terminated > 0) {
-            events.publishEvent(new HeroEvent.BatchTerminated(terminated, rosters.ownCity()));
+            events.publishEvent(new HeroEvent.BatchTerminated(terminated, rosters.localInstanceName()));
         }
     }
 
@@ -154,7 +154,7 @@ public class HeroRegistry {
     }
 
     /** Looks up the living worker of exactly this name, or else its latest tombstone, in one round trip. Ends are kept for one hour. */
-    public WorkerLookup lookUp(String name) {
+    public WorkerLookupResult lookUp(String name) {
         return client.lookUp(WorkerName.normalize(name));
     }
 

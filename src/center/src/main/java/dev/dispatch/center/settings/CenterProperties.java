@@ -1,7 +1,7 @@
 package dev.dispatch.center.settings;
 
 import dev.dispatch.engine.settings.InvalidSettingsException;
-import dev.dispatch.engine.settings.Limits;
+import dev.dispatch.engine.settings.SettingsValidator;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -45,8 +45,8 @@ public record CenterProperties(
      */
     public CenterProperties {
         publicUrl = publicUrl == null || publicUrl.isEmpty() ? null : origin(publicUrl);
-        Limits limits = new Limits();
-        limits.range("port", port == null ? 0 : port, 0, Limits.MAX_PORT);
+        SettingsValidator limits = new SettingsValidator();
+        limits.range("port", port == null ? 0 : port, 0, SettingsValidator.MAX_PORT);
         limits.range("patrol.beat", patrol.beat(), 10, ChronoUnit.MILLIS, 1, ChronoUnit.SECONDS);
         limits.range("hero.turn-interval", hero.turnInterval(), 50, ChronoUnit.MILLIS, 24, ChronoUnit.HOURS);
         limits.range("hero.rest-probability", hero.restProbability(), 0, 1);

@@ -11,7 +11,7 @@ import dev.dispatch.engine.save.StoreTable.Row;
 import dev.dispatch.engine.save.WriteBehindTable;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.Schema;
+import dev.dispatch.engine.sql.SchemaMigrations;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.TableNames;
 import dev.dispatch.engine.sql.Upsert;
@@ -38,7 +38,8 @@ class HeroDatabase {
     /** The kind in a {@link RosterId}: a center has only one. */
     static final String KIND = "";
 
-    private static final Schema SCHEMA = new Schema("migration", "flyway_schema_history", List.of("heroes"));
+    private static final SchemaMigrations SCHEMA =
+            new SchemaMigrations("migration", "flyway_schema_history", List.of("heroes"));
     private static final List<String> TABLES = List.of("heroes", "heroes_view", "runs", "cluster", SCHEMA.history());
 
     /** Bounds the memory for one answer, which a driver may hold as a whole. */
@@ -137,8 +138,8 @@ class HeroDatabase {
                                 worker.enlistedAt(),
                                 worker.turns(),
                                 worker.nextTurnAt(),
-                                worker.lives() ? null : worker.endedAt(),
-                                worker.lives() ? null : Objects.toString(worker.cause(), UNKNOWN)),
+                                worker.isAlive() ? null : worker.endedAt(),
+                                worker.isAlive() ? null : Objects.toString(worker.cause(), UNKNOWN)),
                         state.values(worker.state()))
                 .toArray();
     }
@@ -164,12 +165,12 @@ class HeroDatabase {
     HeroRoster load(int roster, long now, boolean resumes) {
         List<Stored> heroes = load(roster, now);
         Map<Integer, List<WorkerSnapshot>> living = heroes.stream()
-                .filter(stored -> stored.hero().lives())
+                .filter(stored -> stored.hero().isAlive())
                 .collect(Collectors.groupingBy(Stored::run, Collectors.mapping(Stored::hero, Collectors.toList())));
         HeroRoster loaded = HeroRoster.stored(states, now * WriteBehindTable.POSITIONS_PER_MILLI);
         heroes.stream()
                 .map(Stored::hero)
-                .filter(hero -> !hero.lives())
+                .filter(hero -> !hero.isAlive())
                 .sorted(Comparator.comparingLong(WorkerSnapshot::endedAt))
                 .forEach(loaded::restore);
         List<Run> all = runs.all();

@@ -7,7 +7,7 @@ import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StoreLocation;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import javax.sql.DataSource;
 import org.springframework.context.annotation.Bean;
@@ -28,7 +28,7 @@ class HeroStoreConfiguration {
             AnonymousTimeZone.hideDefault();
         }
         return StoreLocation.of(properties)
-                .<DataSource>map(location -> Connections.to(location, properties.store()))
+                .<DataSource>map(location -> ConnectionPool.to(location, properties.store()))
                 .orElseGet(SimpleDriverDataSource::new);
     }
 

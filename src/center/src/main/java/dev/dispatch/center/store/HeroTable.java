@@ -254,7 +254,7 @@ class HeroTable implements WriteBehindTable {
         if (heroes > 0) {
             Duration took = Duration.ofNanos(System.nanoTime() - start);
             log.info("Restored {} from {} in {} ms", kind.count(heroes), database().place, took.toMillis());
-            events.publishEvent(new HeroEvent.Restored(heroes, database().place, took, rosters.ownCity()));
+            events.publishEvent(new HeroEvent.Restored(heroes, database().place, took, rosters.localInstanceName()));
         }
     }
 

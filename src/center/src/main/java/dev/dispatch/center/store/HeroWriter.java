@@ -4,7 +4,7 @@ import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.save.StoreTable.Row;
 import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.Pipeline;
+import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.Upsert;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ final class HeroWriter {
      */
     static boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
         return next.enlistedAt() == old.enlistedAt()
-                ? old.cause() == null && (!next.lives() || old.turns() <= next.turns())
+                ? old.cause() == null && (!next.isAlive() || old.turns() <= next.turns())
                 : next.enlistedAt() > old.enlistedAt();
     }
 
@@ -64,7 +64,7 @@ final class HeroWriter {
         Consumer<List<Row>> upsert = some -> {
             List<@Nullable Object[]> columns = some.stream().map(values).toList();
             database.write(jdbc -> {
-                Pipeline pipeline = new Pipeline(database.dialect(), jdbc);
+                StatementPipeline pipeline = new StatementPipeline(database.dialect(), jdbc);
                 database.dialect().upsert(pipeline, table, columns);
                 pipeline.flush();
 

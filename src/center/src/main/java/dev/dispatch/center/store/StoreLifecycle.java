@@ -78,7 +78,7 @@ class StoreLifecycle implements InitializingBean, SmartLifecycle, DisposableBean
     public void stop() {
         if (running) {
             running = false;
-            loop.stop(() -> !instances.heirs(instances.self().id()).isEmpty());
+            loop.stop(() -> !instances.successors(instances.self().id()).isEmpty());
         }
     }
 

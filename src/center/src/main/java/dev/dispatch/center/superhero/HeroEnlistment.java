@@ -91,7 +91,7 @@ public class HeroEnlistment {
                 }
             }
             events.publishEvent(
-                    new HeroEvent.BatchEnlisted(count, centers.self().city()));
+                    new HeroEvent.BatchEnlisted(count, centers.self().name()));
         } catch (WorkersUnavailableException e) {
             throw new WorkersUnavailableException(
                     "%s. At least %s of %s were enlisted"

@@ -71,7 +71,7 @@ class CentersTests extends SharedClusterTest {
                 .hasSize(2)
                 .allSatisfy(lost -> assertThat(lost.state()).isEqualTo(Instance.State.LOST));
         assertThat(centers().instances().membershipView().whyMovedFrom(capitol)).isEqualTo(Placement.Reason.CRASH);
-        assertThat(centers().instances().cityOf(capitol)).contains("Capitol");
+        assertThat(centers().instances().nameOf(capitol)).contains("Capitol");
 
         TestCenter newcomer = cluster.start("");
         cluster.awaitSize(2);

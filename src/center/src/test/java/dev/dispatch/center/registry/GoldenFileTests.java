@@ -28,7 +28,7 @@ import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -100,7 +100,7 @@ class GoldenFileTests extends SharedClusterTest {
                                 null,
                                 new TurnRules(Duration.ofSeconds(4), 0.25, 0.5, 40, 39),
                                 true),
-                        WorkerLookup.UNKNOWN))
+                        WorkerLookupResult.UNKNOWN))
                 .as("with nulls")
                 .allSatisfy(message -> assertThat(serialization.<Object>toObject(serialization.toData(message)))
                         .isEqualTo(message));

@@ -6,8 +6,8 @@ import static org.mockito.Mockito.withSettings;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.cluster.Announcements;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.registry.HeapCapacity;
@@ -54,11 +54,10 @@ public final class SimulatedRegistry {
             BooleanSupplier merging,
             TurnRules rules,
             DispatchProperties properties) {
-        LocalInstance self = stub(LocalInstance.class, Map.of("id", id, "city", () -> ""));
-        InstanceGate gate = new InstanceGate(1, () -> 1, () -> Instance.State.ACTIVE);
+        LocalInstance self = stub(LocalInstance.class, Map.of("id", id, "name", () -> ""));
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
         gate.closeDuring(stub(
-                InstanceGate.MergeProgress.class,
-                Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean)));
+                Gate.MergeProgress.class, Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean)));
         centers = stub(Instances.class, Map.of("self", () -> self, "gate", () -> gate));
         rosters = new RegistryConfiguration().rosters(hazelcast, centers, properties);
         RosterClient client = new RosterClient(rosters, centers, properties, nanoTime, parkNanos);

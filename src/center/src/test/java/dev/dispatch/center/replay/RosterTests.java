@@ -15,7 +15,7 @@ import dev.dispatch.engine.roster.MembershipView;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerColumns;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -222,7 +222,7 @@ class RosterTests {
         assertThat(roster.lookUp("Robin").tombstone()).isNull();
         assertThat(roster.lookUp("Catwoman").worker()).isNull();
         assertThat(roster.lookUp("Catwoman").placements()).containsExactly(METROPOLIS.at(200), lost(GOTHAM, 300));
-        assertThat(roster.lookUp("Joker")).isEqualTo(WorkerLookup.UNKNOWN);
+        assertThat(roster.lookUp("Joker")).isEqualTo(WorkerLookupResult.UNKNOWN);
     }
 
     private static Placement lost(TestRosters.Center center, long now) {

@@ -134,7 +134,7 @@ class UnsavedChangesTests {
         merged.markSaved(GOTHAM.id(), late, false);
 
         assertThat(merged.unsaved(ALL).workers())
-                .extracting(WorkerSnapshot::name, WorkerSnapshot::lives)
+                .extracting(WorkerSnapshot::name, WorkerSnapshot::isAlive)
                 .containsExactlyInAnyOrder(tuple("Robin", true), tuple("Batman", false));
         HeroRoster again = Roster.merge(merged, other);
         assertThat(again.unsaved(ALL).workers())
@@ -178,9 +178,9 @@ class UnsavedChangesTests {
         assertThat(restored.living()).containsExactlyInAnyOrderElementsOf(roster.living());
         assertThat(restored.size()).isBetween(1, 199);
         assertThat(restored.unsaved(ALL).workers())
-                .filteredOn(hero -> !hero.lives())
+                .filteredOn(hero -> !hero.isAlive())
                 .hasSameElementsAs(roster.unsaved(ALL).workers().stream()
-                        .filter(hero -> !hero.lives())
+                        .filter(hero -> !hero.isAlive())
                         .toList());
         assertThat(enlist(restored, stop, "Hero 1", "Hero 2")).isEqualTo(enlist(roster, stop, "Hero 1", "Hero 2"));
     }

@@ -61,7 +61,7 @@ final class StoreInvariants {
         Map<String, WorkerSnapshot> rows = database.rows(partition);
         latest(partition).forEach((name, last) -> {
             WorkerSnapshot row = Objects.requireNonNull(rows.get(name));
-            boolean kept = row.enlistedAt() == last.enlistedAt() && (last.lives() || !row.lives());
+            boolean kept = row.enlistedAt() == last.enlistedAt() && (last.isAlive() || !row.isAlive());
             require(kept, Invariant.SAVED_HEROES_RETURN, last, "was replaced by", row);
         });
     }
@@ -70,7 +70,7 @@ final class StoreInvariants {
         return Collections.max(
                 List.of(a, b),
                 Comparator.comparing(WorkerSnapshot::enlistedAt)
-                        .thenComparing(hero -> !hero.lives())
+                        .thenComparing(hero -> !hero.isAlive())
                         .thenComparing(WorkerSnapshot::turns));
     }
 
@@ -139,7 +139,7 @@ final class StoreInvariants {
         for (WorkerSnapshot hero : roster.living()) {
             WorkerSnapshot row = rows.get(hero.name());
             Life life = life(Incarnation.of(hero));
-            boolean agrees = row != null && row.lives() && row.enlistedAt() == hero.enlistedAt();
+            boolean agrees = row != null && row.isAlive() && row.enlistedAt() == hero.enlistedAt();
             boolean older = row == null || row.enlistedAt() < hero.enlistedAt();
             boolean mayDiffer =
                     !older && (life.excused || (invariants.hasForked && (life.ended || !life.isAcknowledged())));
@@ -150,9 +150,9 @@ final class StoreInvariants {
             WorkerSnapshot hero = roster.find(row.name());
             Life life = life(incarnation);
             boolean mayBeLost = life.excused || (invariants.hasForked && !life.isAcknowledged());
-            boolean lives = !row.lives() || incarnation.is(hero) || mayBeLost;
+            boolean lives = !row.isAlive() || incarnation.is(hero) || mayBeLost;
             require(lives, Invariant.STORE_AGREES, row, "is a row, but the roster has", hero);
-            require(!row.lives() || invariants.isReplayable(row), Invariant.STATE_IS_REPLAYABLE, row, "is saved");
+            require(!row.isAlive() || invariants.isReplayable(row), Invariant.STATE_IS_REPLAYABLE, row, "is saved");
         }
         check(partition, loaded, Long.MAX_VALUE);
     }
@@ -163,7 +163,7 @@ final class StoreInvariants {
         latest(partition).forEach((name, last) -> {
             Incarnation incarnation = Incarnation.of(last);
             WorkerSnapshot hero = loaded.find(name);
-            if (!last.lives()) {
+            if (!last.isAlive()) {
                 require(hero == null, Invariant.SAVED_ENDS_ARE_FINAL, hero, "is loaded after", last);
             } else if (hero != null && incarnation.is(hero)) {
                 require(hero.turns() >= last.turns(), Invariant.SAVED_HEROES_RETURN, hero, "was saved as", last);
@@ -171,7 +171,7 @@ final class StoreInvariants {
             } else if (!fell(incarnation, loaded)) {
                 Life life = life(incarnation);
                 WorkerSnapshot row = Objects.requireNonNull(rows.get(name));
-                boolean mayBeMissing = !row.lives() && (!life.isAcknowledged() || life.ended || life.excused);
+                boolean mayBeMissing = !row.isAlive() && (!life.isAcknowledged() || life.ended || life.excused);
                 require(mayBeMissing, Invariant.SAVED_HEROES_RETURN, incarnation, "is not loaded, its row is", row);
             }
         });
@@ -189,7 +189,7 @@ final class StoreInvariants {
             boolean isSaved = last != null || life.ended || !mustBeSaved;
             require(isSaved, Invariant.ACKNOWLEDGED_CHANGES_ARE_SAVED, incarnation, "is not saved");
             boolean endMustBeSaved = life.isEndStored || (life.endAcknowledgedAt < mustBeSavedUntil && !life.excused);
-            boolean isEndSaved = (last != null && !last.lives()) || !endMustBeSaved;
+            boolean isEndSaved = (last != null && !last.isAlive()) || !endMustBeSaved;
             require(isEndSaved, Invariant.ACKNOWLEDGED_CHANGES_ARE_SAVED, incarnation, "was terminated; saved:", last);
         });
     }

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.center.process.Answer;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
@@ -121,7 +121,7 @@ class BackupScriptTests {
                 "--single-transaction",
                 file));
 
-        try (Connections pool = Connections.postgresql(url, USER, PASSWORD)) {
+        try (ConnectionPool pool = ConnectionPool.postgresql(url, USER, PASSWORD)) {
             assertThat(heroes(pool).find(0, "Batman")).contains(BATMAN);
             assertThat(new JdbcTemplate(pool).queryForObject("SELECT to_regclass('public.recipes')", String.class))
                     .isNull();
@@ -152,7 +152,7 @@ class BackupScriptTests {
     }
 
     private static void saveBatman(String url) {
-        try (Connections pool = Connections.postgresql(url, USER, PASSWORD)) {
+        try (ConnectionPool pool = ConnectionPool.postgresql(url, USER, PASSWORD)) {
             HeroDatabase database = heroes(pool);
             database.migrate();
             int run = database.runs().open(() -> 1, RULES, 1, true, false).number();
@@ -161,7 +161,7 @@ class BackupScriptTests {
         }
     }
 
-    private static HeroDatabase heroes(Connections pool) {
+    private static HeroDatabase heroes(ConnectionPool pool) {
         return new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
     }
 

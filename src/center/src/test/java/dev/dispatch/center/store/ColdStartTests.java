@@ -13,7 +13,7 @@ import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -150,7 +150,7 @@ class ColdStartTests {
         awaitInFile(201);
 
         Path other = Path.of(file + ".other");
-        try (Connections connections = Connections.sqlite(other)) {
+        try (ConnectionPool connections = ConnectionPool.sqlite(other)) {
             new HeroDatabase(connections, Dialect.SQLITE, other.toString(), "other", RULES).migrate();
         }
         replaceFileBy(other);

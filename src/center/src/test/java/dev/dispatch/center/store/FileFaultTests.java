@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class FileFaultTests {
     @Test
     void changesAreSavedWhenTheFileCanBeWrittenAgain() throws IOException, SQLException {
         TestCenter gotham = cluster.start("Gotham");
-        waitShortlyForOthers(gotham.bean(Connections.class));
+        waitShortlyForOthers(gotham.bean(ConnectionPool.class));
         assertThat(gotham.registry().count()).isZero();
         cluster.beat();
         gotham.enlist("Batman");
@@ -95,7 +95,7 @@ class FileFaultTests {
         assertThat(file).hasBinaryContent(before);
     }
 
-    private static void waitShortlyForOthers(Connections connections) {
+    private static void waitShortlyForOthers(ConnectionPool connections) {
         ((SQLiteDataSource) Objects.requireNonNull(connections.getTargetDataSource()))
                 .getConfig()
                 .setBusyTimeout(500);

@@ -13,7 +13,7 @@ import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.Tombstone.Cause;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.save.StoreTable.Row;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
@@ -65,7 +65,7 @@ class HeroDatabaseTests {
     /** All tests of a dialect share a database, except those that change its tables. */
     private static final Map<Dialect, String> SHARED = new HashMap<>();
 
-    private final List<Connections> pools = new ArrayList<>();
+    private final List<ConnectionPool> pools = new ArrayList<>();
     private String url = "";
     private HeroDatabase database = new HeroDatabase(new SimpleDriverDataSource(), dialect, "", "", RULES);
 
@@ -93,14 +93,14 @@ class HeroDatabaseTests {
 
     @AfterEach
     void close() {
-        pools.forEach(Connections::close);
+        pools.forEach(ConnectionPool::close);
     }
 
     /** Another center, which has connections of its own. */
     private HeroDatabase center(String cluster) {
-        Connections pool = dialect == Dialect.SQLITE
-                ? Connections.sqlite(Path.of(url))
-                : Connections.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+        ConnectionPool pool = dialect == Dialect.SQLITE
+                ? ConnectionPool.sqlite(Path.of(url))
+                : ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
         pools.add(pool);
         return new HeroDatabase(pool, dialect, "the store", cluster, RULES);
     }
@@ -319,7 +319,7 @@ class HeroDatabaseTests {
                 .isEqualTo(NOW);
     }
 
-    private boolean isLocked(Connections other) {
+    private boolean isLocked(ConnectionPool other) {
         List<String> lock = dialect == Dialect.SQLITE
                 ? List.of("PRAGMA busy_timeout = 0", "BEGIN IMMEDIATE")
                 : List.of("SET lock_timeout = '1ms'", "BEGIN", "UPDATE cluster SET name = name");

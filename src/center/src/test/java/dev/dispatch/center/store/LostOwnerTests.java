@@ -72,7 +72,7 @@ class LostOwnerTests {
         assertThat(metropolis.everybody()).containsOnlyKeys(veteran);
         HeroDatabase database = metropolis.bean(HeroDatabase.class);
         Rosters remaining = metropolis.bean(Rosters.class);
-        assertThat(database.find(remaining.key(veteran), veteran)).get().returns(true, WorkerSnapshot::lives);
+        assertThat(database.find(remaining.key(veteran), veteran)).get().returns(true, WorkerSnapshot::isAlive);
         assertThat(database.find(remaining.key(newcomer), newcomer)).isEmpty();
     }
 

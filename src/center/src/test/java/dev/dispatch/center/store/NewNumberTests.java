@@ -9,7 +9,7 @@ import dev.dispatch.center.superhero.Superhero.Activity;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import java.lang.invoke.MethodHandles;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ class NewNumberTests {
     @Test
     void numberIsKeptByCopiesMergesAndTheStore(@TempDir Path folder) {
         Rules rules = new Rules(Duration.ofSeconds(4), 0.25, 0.5, 40, 40);
-        try (Connections pool = Connections.sqlite(folder.resolve("heroes.db"))) {
+        try (ConnectionPool pool = ConnectionPool.sqlite(folder.resolve("heroes.db"))) {
             HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "the store", "dispatch", rules);
             database.migrate();
             // the migration

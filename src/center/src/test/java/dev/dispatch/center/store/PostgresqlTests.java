@@ -10,7 +10,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.save.StoreTable.Row;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
@@ -43,11 +43,11 @@ class PostgresqlTests {
 
     private final PostgresqlServer server = PostgresqlServer.shared();
 
-    private static Connections connect(String url) {
-        return Connections.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
+    private static ConnectionPool connect(String url) {
+        return ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD);
     }
 
-    private static HeroDatabase migrated(Connections pool) {
+    private static HeroDatabase migrated(ConnectionPool pool) {
         HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
         database.migrate();
         return database;
@@ -55,7 +55,7 @@ class PostgresqlTests {
 
     @Test
     void databaseThatLacksCharactersIsRefused() {
-        try (Connections pool = connect(server.createDatabase("LATIN1"))) {
+        try (ConnectionPool pool = connect(server.createDatabase("LATIN1"))) {
             assertThatThrownBy(() -> migrated(pool))
                     .isInstanceOf(StoreException.class)
                     .hasMessage("the store has the encoding LATIN1, which lacks characters of names; "
@@ -67,7 +67,7 @@ class PostgresqlTests {
     @ParameterizedTest
     @CsvSource({"SQL_ASCII, ''", "UTF8, ?preferQueryMode=simple"})
     void heroIsSavedWithAllCharacters(String encoding, String parameters) {
-        try (Connections pool = connect(server.createDatabase(encoding) + parameters)) {
+        try (ConnectionPool pool = connect(server.createDatabase(encoding) + parameters)) {
             HeroDatabase database = migrated(pool);
 
             assertThat(save(database)).isEmpty();
@@ -78,7 +78,7 @@ class PostgresqlTests {
     @Test
     void heroesAreFoundBehindANewSchemaOnTheSearchPath() {
         String url = server.createDatabase();
-        try (Connections pool = connect(url)) {
+        try (ConnectionPool pool = connect(url)) {
             save(migrated(pool));
             PostgresqlServer.execute(url, "CREATE SCHEMA " + PostgresqlServer.USER);
 
@@ -89,7 +89,7 @@ class PostgresqlTests {
     @Test
     void heroThatAnotherTableRefersToIsKept() {
         String url = server.createDatabase();
-        try (Connections pool = connect(url)) {
+        try (ConnectionPool pool = connect(url)) {
             HeroDatabase database = migrated(pool);
             database.save(
                     1,
@@ -110,7 +110,7 @@ class PostgresqlTests {
     @Test
     void savingGoesOnWhenTheServerAcceptsWritesAgain() {
         String url = server.createDatabase();
-        try (Connections pool = connect(url)) {
+        try (ConnectionPool pool = connect(url)) {
             HeroDatabase database = migrated(pool);
             String change = "ALTER DATABASE %s %s default_transaction_read_only";
             String name = url.substring(url.lastIndexOf('/') + 1);
@@ -131,7 +131,7 @@ class PostgresqlTests {
     void poolerCanGiveEachTransactionAnotherSession() throws Exception {
         String url = server.pool(server.createDatabase());
         ExecutorService threads = Executors.newFixedThreadPool(4);
-        try (Connections pool = connect(url)) {
+        try (ConnectionPool pool = connect(url)) {
             HeroDatabase database = new HeroDatabase(pool, Dialect.POSTGRESQL, "the store", "dispatch", RULES);
             await().ignoreExceptions().untilAsserted(database::migrate);
             Callable<Boolean> saveAndFind = () ->
@@ -155,7 +155,7 @@ class PostgresqlTests {
                 "dispatch.store.url=" + url,
                 "dispatch.store.username=" + PostgresqlServer.USER,
                 "dispatch.store.password=" + PostgresqlServer.PASSWORD);
-        try (Connections pool = (Connections) new HeroStoreConfiguration().storeConnections(settings)) {
+        try (ConnectionPool pool = (ConnectionPool) new HeroStoreConfiguration().storeConnections(settings)) {
             assertThat(save(migrated(pool))).isEmpty();
             assertThat(ZoneId.systemDefault()).isEqualTo(systemZone);
         } finally {
@@ -166,13 +166,13 @@ class PostgresqlTests {
     @Test
     void parametersOfTheUrlOverrideDefaults() {
         String url = "jdbc:postgresql://host/heroes";
-        try (Connections defaults = Connections.postgresql(url, null, null);
-                Connections parameters = Connections.postgresql(
+        try (ConnectionPool defaults = ConnectionPool.postgresql(url, null, null);
+                ConnectionPool parameters = ConnectionPool.postgresql(
                         url
                                 + "?socketTimeout=7&ApplicationName=gotham&sslmode=require&user=robin&password=a%26b&unknown=1",
                         null,
                         null);
-                Connections settings = Connections.postgresql(
+                ConnectionPool settings = ConnectionPool.postgresql(
                         url + "?socketTimeout=7&user=robin&password=wrong", "batman", "sesame")) {
             assertThat(driver(defaults))
                     .containsEntry("socketTimeout", "30")
@@ -190,7 +190,7 @@ class PostgresqlTests {
         }
     }
 
-    private static Properties driver(Connections pool) {
+    private static Properties driver(ConnectionPool pool) {
         SimpleDriverDataSource source = (SimpleDriverDataSource) Objects.requireNonNull(pool.getTargetDataSource());
         return Objects.requireNonNull(
                 Driver.parseURL(String.valueOf(source.getUrl()), source.getConnectionProperties()));
@@ -206,7 +206,7 @@ class PostgresqlTests {
             })
     @ExtendWith(OutputCaptureExtension.class)
     void malformedUrlIsRefusedWithoutItsPassword(String url, CapturedOutput output) {
-        assertThatThrownBy(() -> Connections.postgresql(url, null, null))
+        assertThatThrownBy(() -> ConnectionPool.postgresql(url, null, null))
                 .isInstanceOf(StartRefusedException.class)
                 .hasMessageStartingWith("DISPATCH_STORE_URL=***: ")
                 .message()

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.Mount;
@@ -41,7 +41,7 @@ class RefusedFileTests {
     @BeforeAll
     static void create(@TempDir Path folder) throws IOException {
         Path file = folder.resolve("heroes.db");
-        try (Connections pool = Connections.sqlite(file)) {
+        try (ConnectionPool pool = ConnectionPool.sqlite(file)) {
             HeroDatabase database = database(pool, file);
             database.migrate();
             database.runs().open(() -> 0, RULES, 1, true, false);
@@ -58,13 +58,13 @@ class RefusedFileTests {
         file = Files.write(folder.resolve("heroes.db"), content);
     }
 
-    private static HeroDatabase database(Connections pool, Path file) {
+    private static HeroDatabase database(ConnectionPool pool, Path file) {
         return new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch", RULES);
     }
 
     /** As a center starts just after the last one has stopped. */
     private static void start(Path file) {
-        try (Connections pool = Connections.sqlite(file)) {
+        try (ConnectionPool pool = ConnectionPool.sqlite(file)) {
             HeroDatabase database = database(pool, file);
             database.migrate();
             database.runs().open(() -> 5_000, RULES, 1, true, false);

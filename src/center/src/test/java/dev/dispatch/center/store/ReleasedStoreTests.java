@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,13 +41,13 @@ class ReleasedStoreTests {
     @TempDir
     Path folder = Path.of("");
 
-    private Connections pool = Connections.postgresql("jdbc:postgresql:unused", null, null);
+    private ConnectionPool pool = ConnectionPool.postgresql("jdbc:postgresql:unused", null, null);
     private HeroDatabase database = new HeroDatabase(pool, Dialect.SQLITE, "", "", RULES);
 
     @BeforeEach
     void open() throws IOException {
         Path file = Files.copy(RELEASED.resolve("heroes.sqlite.db"), folder.resolve("heroes.db"));
-        pool = Connections.sqlite(file);
+        pool = ConnectionPool.sqlite(file);
         database = new HeroDatabase(pool, Dialect.SQLITE, file.toString(), "dispatch", RULES);
         database.migrate();
         database.runs().open(System::currentTimeMillis, RULES, PARTITIONS, true, false);
@@ -94,7 +94,7 @@ class ReleasedStoreTests {
     /** For a rollback: released versions open their store with Flyway. */
     @Test
     void flywayAcceptsANewStore() {
-        try (Connections created = Connections.sqlite(folder.resolve("new.db"))) {
+        try (ConnectionPool created = ConnectionPool.sqlite(folder.resolve("new.db"))) {
             new HeroDatabase(created, Dialect.SQLITE, "new", "dispatch", RULES).migrate();
 
             assertThat(Flyway.configure()

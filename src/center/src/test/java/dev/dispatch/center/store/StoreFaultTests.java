@@ -10,7 +10,7 @@ import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.PostgresqlServer;
@@ -53,7 +53,7 @@ class StoreFaultTests {
     @Test
     void changesAreRefusedUntilTheStoreAnswersAndTheCenterEndsIfItRefuses() {
         new HeroDatabase(
-                        Connections.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD),
+                        ConnectionPool.postgresql(url, PostgresqlServer.USER, PostgresqlServer.PASSWORD),
                         Dialect.POSTGRESQL,
                         url,
                         "other",

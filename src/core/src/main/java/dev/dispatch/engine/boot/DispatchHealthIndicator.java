@@ -75,9 +75,9 @@ final class DispatchHealthIndicator
     private Health cluster(Instances instances) {
         String trouble = engine.overview().warning();
         return status(trouble == null)
-                .withDetail("instance", instances.self().city())
+                .withDetail("instance", instances.self().name())
                 .withDetail("state", instances.self().state().name())
-                .withDetail("instances", instances.present().size())
+                .withDetail("instances", instances.memberIds().size())
                 .withDetail("trouble", Objects.requireNonNullElse(trouble, "none"))
                 .build();
     }

@@ -5,14 +5,14 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MaxSizePolicy;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.membership.InstanceQuery;
+import dev.dispatch.engine.membership.PeerQuery;
 import dev.dispatch.engine.outbox.OutboxTypes;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.ProtocolTypes;
 import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.turn.TurnRunner;
+import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
@@ -40,9 +40,9 @@ class EngineConfiguration {
             config.addMapConfig(stackTraces);
             // A reservation of a rate limit must not wait for a lost backup
             config.addMapConfig(
-                    new MapConfig(TurnRunner.RATES).setBackupCount(0).setAsyncBackupCount(1));
+                    new MapConfig(TurnLoopLifecycle.RATES).setBackupCount(0).setAsyncBackupCount(1));
             CompactType.register(config, ProtocolTypes.ofWorkers());
-            InstanceQuery.configure(config);
+            PeerQuery.configure(config);
             CompactType.register(config, OutboxTypes.all());
             KindDirectory.configure(config);
             Acknowledgments.configure(config);

@@ -5,7 +5,7 @@ import static dev.dispatch.engine.boot.WorkersAutoConfiguration.bind;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.MicrometerMeters;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.cluster.member.Directory;
+import dev.dispatch.engine.cluster.member.InstanceDirectory;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.membership.MembershipService;
 import dev.dispatch.engine.membership.Overview;
@@ -95,7 +95,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
                 .ifAvailable(bundles -> registerBean(SslBundles.class, () -> bundles));
         registerBean(Meters.class, meters);
         registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
-        registerBean(ShortageLog.class);
+        registerBean(MinimumInstancesLog.class);
         registerBean(
                 "description",
                 MemberConfigCustomizer.class,
@@ -112,7 +112,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
                     .setAttribute("dispatch.store.type=application", String.valueOf(usesApplicationDatabase()));
         });
         membership.ifPresent(service -> registerBean(MembershipService.class, () -> service));
-        membership.ifPresent(service -> registerBean(Directory.class, service::directory));
+        membership.ifPresent(service -> registerBean(InstanceDirectory.class, service::directory));
         refresh();
     }
 

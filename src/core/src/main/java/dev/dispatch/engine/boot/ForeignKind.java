@@ -5,8 +5,8 @@ import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.settings.SettingNames;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -75,8 +75,8 @@ final class ForeignKind implements OutboxRelay.Kind {
             return true;
         }
         return CompletableFuture.allOf(rosters.all().stream()
-                        .map(key ->
-                                rosters.submit(key, new SaveCommand.ListRest()).toCompletableFuture())
+                        .map(key -> rosters.submit(key, new SaveCommand.QueueDeferredChanges())
+                                .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenCompose(listed -> rosters.submit(rosters.all(), new SaveCommand.Summarize()))
                 .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -2,7 +2,7 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.boot.KindDirectory.Description;
 import dev.dispatch.engine.call.KindClient;
-import dev.dispatch.engine.registry.ClusterWatch;
+import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.worker.Workers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,9 +25,9 @@ final class ForeignKinds {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final KindDirectory directory;
-    private final ClusterWatch watch;
+    private final ClusterMonitor watch;
     private final Function<Description, ForeignKind> starter;
-    private final StoredKinds stored;
+    private final StoreRegistrations stored;
     private final ErrorHandler failures;
     private final Map<String, ForeignKind> kinds = new ConcurrentHashMap<>();
 
@@ -38,9 +38,9 @@ final class ForeignKinds {
     /** {@code starter} is called once for each kind. */
     ForeignKinds(
             KindDirectory directory,
-            ClusterWatch watch,
+            ClusterMonitor watch,
             Function<Description, ForeignKind> starter,
-            StoredKinds stored,
+            StoreRegistrations stored,
             ErrorHandler failures) {
         this.directory = directory;
         this.watch = watch;

@@ -6,9 +6,9 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.membership.InstanceQuery;
+import dev.dispatch.engine.membership.PeerQuery;
 import dev.dispatch.engine.turn.WorkerKind;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,18 +44,18 @@ final class KindDirectory {
 
     private final Cluster cluster;
 
-    private final InstanceQuery<Answer> query;
+    private final PeerQuery<Answer> query;
     private final Answer own;
     private final Map<UUID, Answer> answers = new HashMap<>();
 
     /** Answers other instances from now on. */
-    KindDirectory(HazelcastInstance member, InstanceGate gate, List<Description> own) {
+    KindDirectory(HazelcastInstance member, Gate gate, List<Description> own) {
         this.cluster = member.getCluster();
 
         this.own = new Answer(own);
         // Until this instance has its permit, another cluster on the same database may still run one of its kinds
-        this.query = new InstanceQuery<>(
-                member, "kinds", TIMEOUT, () -> gate.permit().isGranted() ? this.own : null);
+        this.query =
+                new PeerQuery<>(member, "kinds", TIMEOUT, () -> gate.permit().isGranted() ? this.own : null);
     }
 
     static void configure(Config config) {

@@ -6,7 +6,7 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.pool.PoolGate;
-import dev.dispatch.engine.registry.ClusterWatch;
+import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
@@ -14,8 +14,8 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.store.WorkerStore;
-import dev.dispatch.engine.turn.SpellingCheck;
-import dev.dispatch.engine.turn.TurnRunner;
+import dev.dispatch.engine.turn.NamingStrategyCheck;
+import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +31,7 @@ import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
- * Starts and stops what each kind needs at this instance: its rosters, its {@link TurnRunner}, its {@link KindClient} and its share of the store.
+ * Starts and stops what each kind needs at this instance: its rosters, its {@link TurnLoopLifecycle}, its {@link KindClient} and its share of the store.
  * {@link ForeignKinds} adds kinds while the instance runs. Thread-safe.
  */
 final class RunningKinds {
@@ -42,7 +42,7 @@ final class RunningKinds {
     /** The Hazelcast map of the stack traces of all kinds. */
     static final String STACK_TRACE_MAP = "stack-traces";
 
-    private record Running(KindClient<?> client, TurnRunner<?> turns) {}
+    private record Running(KindClient<?> client, TurnLoopLifecycle<?> turns) {}
 
     private final HazelcastInstance member;
     private final Instances instances;
@@ -61,7 +61,7 @@ final class RunningKinds {
     private final List<Running> own = new CopyOnWriteArrayList<>();
 
     // Both are empty before the start, and without kinds
-    private volatile Optional<ClusterWatch> watch = Optional.empty();
+    private volatile Optional<ClusterMonitor> watch = Optional.empty();
     private volatile Optional<ForeignKinds> foreign = Optional.empty();
 
     /** Starts nothing yet. {@code engine} has the beans of {@link EngineConfiguration}. */
@@ -84,7 +84,7 @@ final class RunningKinds {
     void start(Collection<KindClient<?>> kinds, List<PoolGate> pools) {
         new MemberKinds(member.getCluster()).warnOfMissingKinds();
         for (KindClient<?> kind : kinds) {
-            SpellingCheck.run(
+            NamingStrategyCheck.run(
                     kind.kind(),
                     rosters(kind.kind().name()),
                     instances.processes().size() > 1,
@@ -93,14 +93,14 @@ final class RunningKinds {
         store.ifPresent(opened -> opened.connect(member, instances));
         watch = rosterClients.values().stream()
                 .findAny()
-                .map(any -> ClusterWatch.start(member, any, clock, failures.of("cluster-watch")));
+                .map(any -> ClusterMonitor.start(member, any, clock, failures.of("cluster-watch")));
 
-        StoredKinds stored = new StoredKinds();
+        StoreRegistrations stored = new StoreRegistrations();
         for (KindClient<?> kind : kinds) {
             own.add(startKind(kind, pools));
             stored.put(Description.of(kind.kind()), rosters(kind.kind().name()), kind);
         }
-        store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.committer()::noticeChange)));
+        store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.commitLoop()::requestReview)));
         store.ifPresent(stored::start);
 
         KindDirectory directory = new KindDirectory(
@@ -114,11 +114,12 @@ final class RunningKinds {
 
     private Running startKind(KindClient<?> kind, List<PoolGate> pools) {
         RosterClient rosterClient = rosterClient(kind.kind().name());
-        Committer committer = store.map(WorkerStore::committer).orElse(null);
-        TurnRunner<?> turns = new TurnRunner<>(
+        Committer committer = store.map(WorkerStore::commitLoop).orElse(null);
+        TurnLoopLifecycle<?> turns = new TurnLoopLifecycle<>(
                 kind.kind(),
                 rosterClient,
-                new TurnRunner.Context(member, watch.orElseThrow(), committer, pools, clock, clusterClock, failures));
+                new TurnLoopLifecycle.Context(
+                        member, watch.orElseThrow(), committer, pools, clock, clusterClock, failures));
         Running running = new Running(kind, turns);
         all.add(running);
         kind.kind().observer().stackTraces().shareIn(member.getMap(STACK_TRACE_MAP));
@@ -166,8 +167,8 @@ final class RunningKinds {
     }
 
     /** The runners of this instance's own kinds, in the order of their names. */
-    Map<String, TurnRunner<?>> turnRunners() {
-        Map<String, TurnRunner<?>> runners = new TreeMap<>();
+    Map<String, TurnLoopLifecycle<?>> turnRunners() {
+        Map<String, TurnLoopLifecycle<?>> runners = new TreeMap<>();
         own.forEach(kind -> runners.put(kind.client().kind().name(), kind.turns()));
         return runners;
     }
@@ -195,7 +196,7 @@ final class RunningKinds {
                 .filter(key -> rosters.owner(key)
                         .filter(owner -> !MemberKinds.of(owner).contains(kind))
                         .isPresent())
-                .collect(Collectors.toMap(key -> key, rosters::cityOf));
+                .collect(Collectors.toMap(key -> key, rosters::ownerName));
     }
 
     /** Refuses all calls with this message, and interrupts all turns. */
@@ -215,7 +216,7 @@ final class RunningKinds {
             kind.client().close(); // before the last save, which must contain each acknowledged call
             kind.turns().stop();
         }
-        watch.ifPresent(ClusterWatch::stop);
+        watch.ifPresent(ClusterMonitor::stop);
         store.ifPresent(WorkerStore::stop);
         merges.forEach(RosterMerges::close);
     }

@@ -2,8 +2,8 @@ package dev.dispatch.engine.boot;
 
 import com.hazelcast.core.LifecycleService;
 import dev.dispatch.engine.cluster.Drain;
-import dev.dispatch.engine.cluster.InstanceGate;
-import dev.dispatch.engine.turn.TurnRunner;
+import dev.dispatch.engine.cluster.Gate;
+import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Collection;
@@ -18,7 +18,7 @@ import org.springframework.core.env.Environment;
  * Ends the turns of a stopping instance gracefully. Running turns get some time to finish, and the rest are interrupted. If the turns take long,
  * the rosters migrate to other instances meanwhile. Those instances repeat interrupted turns at once.
  */
-record TurnShutdown(Collection<TurnRunner<?>> kinds, Drain drain, InstanceGate gate, LifecycleService member) {
+record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Drain drain, Gate gate, LifecycleService member) {
 
     private static final String TIMEOUT_SETTING = "spring.lifecycle.timeout-per-shutdown-phase";
 
@@ -38,7 +38,7 @@ record TurnShutdown(Collection<TurnRunner<?>> kinds, Drain drain, InstanceGate g
 
     /** Returns when all turns have ended, or their time is up. */
     void run(Environment settings) {
-        kinds.forEach(TurnRunner::endTurns);
+        kinds.forEach(TurnLoopLifecycle::endTurns);
         Duration timeout = WorkersAutoConfiguration.bind(settings, TIMEOUT_SETTING, Duration.class)
                 .orElse(DEFAULT_TIMEOUT);
         if (drain.drainWhile(() -> awaitTurnsEnded(timeout))) {
@@ -48,7 +48,7 @@ record TurnShutdown(Collection<TurnRunner<?>> kinds, Drain drain, InstanceGate g
                 "Interrupting any turns that still run; {} gives them up to {} s",
                 TIMEOUT_SETTING,
                 timeout.toSeconds());
-        kinds.forEach(TurnRunner::interruptTurns);
+        kinds.forEach(TurnLoopLifecycle::interruptTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, () -> true)) {
             log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
         }
@@ -66,15 +66,15 @@ record TurnShutdown(Collection<TurnRunner<?>> kinds, Drain drain, InstanceGate g
             return await(this::haveTurnsEnded, timeout.minus(first), isWorthWaiting);
         }
         if (!haveTurnsEnded()) {
-            kinds.forEach(TurnRunner::resumeTurns);
+            kinds.forEach(TurnLoopLifecycle::resumeTurns);
             await(() -> !drain.isMigrating(), MIGRATION_TIMEOUT, isWorthWaiting);
-            kinds.forEach(TurnRunner::endTurns);
+            kinds.forEach(TurnLoopLifecycle::endTurns);
         }
         return await(this::haveTurnsEnded, timeout, isWorthWaiting);
     }
 
     private boolean haveTurnsEnded() {
-        return kinds.stream().allMatch(TurnRunner::haveTurnsEnded);
+        return kinds.stream().allMatch(TurnLoopLifecycle::haveTurnsEnded);
     }
 
     private boolean await(BooleanSupplier condition, Duration timeout, BooleanSupplier isWorthWaiting) {

@@ -120,7 +120,7 @@ final class WorkerEngine
             // Tests with cluster names of their own may keep the same kinds in one store
             Set<String> exclusiveKinds = context.test().isTest() ? Set.of() : Set.copyOf(kinds.keySet());
             membership = store.map(
-                    opened -> new MembershipService(opened.instances(), properties, exclusiveKinds, failures));
+                    opened -> new MembershipService(opened.instanceTable(), properties, exclusiveKinds, failures));
         }
     }
 
@@ -150,7 +150,7 @@ final class WorkerEngine
         drain().setIdleCheck(runningKinds()::areIdle);
         drain().deferPromotion();
         context.start();
-        context.getBean(ShortageLog.class).start();
+        context.getBean(MinimumInstancesLog.class).start();
         membership.ifPresent(MembershipService::allowResets);
 
         StartupBarrier barrier = new StartupBarrier(instances(), drain(), runningKinds(), store, membership);
@@ -217,7 +217,7 @@ final class WorkerEngine
         Cluster cluster = member().getCluster();
         log.info(
                 "{} runs the workers of {} in the cluster {}, at {}; other instances: {}; store: {}",
-                instances().self().city(),
+                instances().self().name(),
                 String.join(", ", kinds.keySet()),
                 context.properties().cluster().name(),
                 cluster.getLocalMember().getAddress(),

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
 final class ClusterRosters implements RosterAccess {
-    private record Connection(RosterAccess client, LongConsumer reserveHeap, InstanceGate gate) {}
+    private record Connection(RosterAccess client, LongConsumer reserveHeap, Gate gate) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -25,7 +25,7 @@ final class ClusterRosters implements RosterAccess {
     private volatile @Nullable String refusal;
 
     /** Accepts calls from now on. */
-    void open(RosterAccess client, LongConsumer reserveHeap, InstanceGate gate) {
+    void open(RosterAccess client, LongConsumer reserveHeap, Gate gate) {
         connection = new Connection(client, reserveHeap, gate);
     }
 

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxWriter;
@@ -10,11 +10,11 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.WorkerPager;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerQuery;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
@@ -34,7 +34,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     private final ClusterRosters rosters = new ClusterRosters();
     private final KindWorkers<S> workers;
 
-    private volatile @Nullable InstanceGate gate;
+    private volatile @Nullable Gate gate;
     private volatile @Nullable WorkerPager pager;
 
     /** Creates a client whose calls fail until {@link #open}. */
@@ -49,7 +49,10 @@ public final class KindClient<S> implements OutboxRelay.Kind {
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
-        rosters.open(store.map(opened -> opened.calls(kind.name(), client)).orElse(client), reserveHeap, client.gate());
+        rosters.open(
+                store.map(opened -> opened.durableCalls(kind.name(), client)).orElse(client),
+                reserveHeap,
+                client.gate());
     }
 
     /** Refuses all further calls with this message. */
@@ -77,7 +80,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     }
 
     /** See {@link StateUpdater#edit}. */
-    public WorkerRoster.Update edit(WorkerSnapshot worker, byte[] json) {
+    public WorkerRoster.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         return workers.updater.edit(worker, json);
     }
 

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.outbox.CurrentTransaction;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxRow.Operation;
 import dev.dispatch.engine.outbox.OutboxWriter;
-import dev.dispatch.engine.outbox.Transactions;
 import dev.dispatch.engine.registry.RosterAccess;
-import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
@@ -76,7 +76,7 @@ final class KindOnCommit<S> implements OnCommit<S> {
     private void submit(Operation operation, String name, @Nullable NewWorker worker, Runnable plainCall) {
         OutboxRow row =
                 new OutboxRow(0, new RosterId(kind, rosters.key(name)), operation, clock.millis(), name, worker);
-        boolean isFollowed = Transactions.isFollowed();
+        boolean isFollowed = CurrentTransaction.mustJoin();
         if (isFollowed && worker != null) {
             workers.enlister.reserve(worker); // nothing can refuse it after the commit
         }
@@ -94,10 +94,10 @@ final class KindOnCommit<S> implements OnCommit<S> {
         if (writer != null && !hasWarnedOfCallback.getAndSet(true)) {
             log.warn(
                     "The transaction {} is not on the database of the store; a crash just after its commit loses its changes of {}",
-                    Transactions.name(),
+                    CurrentTransaction.name(),
                     kind);
         }
-        Transactions.afterCommit(isLate -> {
+        CurrentTransaction.afterCommit(isLate -> {
             try {
                 plainCall.run();
             } catch (RuntimeException e) {

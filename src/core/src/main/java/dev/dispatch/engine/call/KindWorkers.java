@@ -3,8 +3,8 @@ package dev.dispatch.engine.call;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerName;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Status;
@@ -27,7 +27,7 @@ public class KindWorkers<S> implements Workers<S> {
     private final WorkerReader<S> reader;
 
     final WorkerEncoder<S> encoder;
-    final Enlister<S> enlister;
+    final WorkerEnlister<S> enlister;
     final StateUpdater<S> updater;
     final KindOnCommit<S> onCommit;
 
@@ -38,7 +38,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.rollbacks = new RollbackWarnings(kind.name());
         this.reader = new WorkerReader<>(kind, rosters);
         this.encoder = new WorkerEncoder<>(kind);
-        this.enlister = new Enlister<>(encoder, rosters, clock);
+        this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, clock);
         this.onCommit = new KindOnCommit<>(kind.name(), this, rosters, clock);
     }
@@ -85,19 +85,19 @@ public class KindWorkers<S> implements Workers<S> {
     @Override
     public boolean run(String name) {
         rollbacks.check("run");
-        return steer(name, WorkerRoster.Steering.RUN);
+        return steer(name, WorkerRoster.Control.RUN);
     }
 
     @Override
     public boolean pause(String name) {
         rollbacks.check("pause");
-        return steer(name, WorkerRoster.Steering.PAUSE);
+        return steer(name, WorkerRoster.Control.PAUSE);
     }
 
     @Override
     public boolean resume(String name) {
         rollbacks.check("resume");
-        return steer(name, WorkerRoster.Steering.RESUME);
+        return steer(name, WorkerRoster.Control.RESUME);
     }
 
     @Override
@@ -106,10 +106,10 @@ public class KindWorkers<S> implements Workers<S> {
         return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
     }
 
-    private boolean steer(String name, WorkerRoster.Steering steering) {
+    private boolean steer(String name, WorkerRoster.Control steering) {
         return rosters.change(
                         named(name),
-                        part -> new WorkerCommand.SteerWorkers(UUID.randomUUID(), part, steering, clock.millis()))
+                        part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, steering, clock.millis()))
                 > 0;
     }
 

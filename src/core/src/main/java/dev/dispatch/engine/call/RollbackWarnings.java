@@ -1,6 +1,6 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.outbox.Transactions;
+import dev.dispatch.engine.outbox.CurrentTransaction;
 import dev.dispatch.worker.Workers;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,12 +21,12 @@ final class RollbackWarnings {
     }
 
     void check(String method) {
-        if (Transactions.isWriting() && warned.add(method)) {
+        if (CurrentTransaction.isWriting() && warned.add(method)) {
             log.warn(
                     "{} of {} takes effect before the transaction {} commits, and stays after a rollback; call {} instead",
                     method,
                     kind,
-                    Transactions.name(),
+                    CurrentTransaction.name(),
                     METHODS_OF_ON_COMMIT.contains(method) ? "onCommit()." + method : method + " after the commit");
         }
     }

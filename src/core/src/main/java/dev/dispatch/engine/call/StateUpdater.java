@@ -1,12 +1,12 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.observation.Causes;
+import dev.dispatch.engine.observation.CauseChain;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -43,14 +43,14 @@ final class StateUpdater<S> {
     private final WorkerKind<S> kind;
     private final WorkerEncoder<S> encoder;
     private final WorkerReader<S> reader;
-    private final Enlister<S> enlister;
+    private final WorkerEnlister<S> enlister;
     private final RosterAccess rosters;
     private final InstantSource clock;
 
     StateUpdater(
             WorkerEncoder<S> encoder,
             WorkerReader<S> reader,
-            Enlister<S> enlister,
+            WorkerEnlister<S> enlister,
             RosterAccess rosters,
             InstantSource clock) {
         this.encoder = encoder;
@@ -84,21 +84,21 @@ final class StateUpdater<S> {
         betweenTurns(name, worker -> {
             if (worker == null) {
                 return enlister.enlist(Map.of(name, state)) > 0
-                        ? WorkerRoster.Update.MADE
-                        : WorkerRoster.Update.OUTDATED;
+                        ? WorkerRoster.UpdateResult.MADE
+                        : WorkerRoster.UpdateResult.OUTDATED;
             }
             return replace(worker, commands.deadline(worker), state, json);
         });
     }
 
     /** Replaces a state by JSON from the console, unless the worker has changed since the snapshot. Does not retry. */
-    WorkerRoster.Update edit(WorkerSnapshot worker, byte[] json) {
+    WorkerRoster.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
         try {
             var unused = kind.timing(edited.state());
         } catch (RuntimeException e) {
             throw new IllegalArgumentException(
-                    "The state has no schedule: " + Causes.of(e).message(), e);
+                    "The state has no schedule: " + CauseChain.of(e).message(), e);
         }
         return replace(worker, commands.deadline(worker), edited.state(), kind.write(edited.state(), edited));
     }
@@ -111,10 +111,10 @@ final class StateUpdater<S> {
         }
     }
 
-    private WorkerRoster.Update replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+    private WorkerRoster.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         rosters.reserve(Math.max(0, json.length - WorkerEntry.of(worker).state().length));
         WorkerCommand.UpdateWorker update = commands.forState(worker, before, state, json);
-        return WorkerRoster.Update.values()[rosters.change(KindWorkers.named(worker.name()), part -> update)];
+        return WorkerRoster.UpdateResult.values()[rosters.change(KindWorkers.named(worker.name()), part -> update)];
     }
 
     private static IllegalStateException busyInTurn(String name) {
@@ -124,14 +124,14 @@ final class StateUpdater<S> {
     }
 
     /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
-    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
+    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change) {
         long start = System.nanoTime();
         for (long pause = 1; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
-            WorkerRoster.Update result = locks.withLock(name, () -> attempt(name, change));
-            if (result == WorkerRoster.Update.MADE) {
+            WorkerRoster.UpdateResult result = locks.withLock(name, () -> attempt(name, change));
+            if (result == WorkerRoster.UpdateResult.MADE) {
                 return;
             }
-            if (result == WorkerRoster.Update.BUSY && CurrentTurn.isPresent()) {
+            if (result == WorkerRoster.UpdateResult.BUSY && CurrentTurn.isPresent()) {
                 throw busyInTurn(name);
             }
             Duration waited = Duration.ofNanos(System.nanoTime() - start);
@@ -144,15 +144,16 @@ final class StateUpdater<S> {
     }
 
     /** Retries a conflict without backoff, because a conflict means that another change has completed. */
-    private WorkerRoster.Update attempt(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.Update> change) {
+    private WorkerRoster.UpdateResult attempt(
+            String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change) {
         WorkerSnapshot worker = reader.snapshot(name);
         if (worker != null && WorkerEntry.of(worker).holds().update() > clock.millis()) {
             // Yield to a remote caller that has lost a conflict. It would always lose against local ones
             LockSupport.parkNanos(YIELD_NANOS);
             worker = reader.snapshot(name);
         }
-        WorkerRoster.Update result = change.apply(worker);
-        for (int retries = 0; result == WorkerRoster.Update.OUTDATED && retries < IMMEDIATE_RETRIES; retries++) {
+        WorkerRoster.UpdateResult result = change.apply(worker);
+        for (int retries = 0; result == WorkerRoster.UpdateResult.OUTDATED && retries < IMMEDIATE_RETRIES; retries++) {
             result = change.apply(reader.snapshot(name));
         }
         return result;

@@ -1,10 +1,10 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
@@ -23,7 +23,7 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     WorkerCommand.UpdateWorker forState(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         WorkerEntry entry = WorkerEntry.of(worker);
         boolean isEqual =
-                (entry.isFailing() || entry.losses() > 0) && kind.codec().isEqual(state, entry.state());
+                (entry.isFailing() || entry.crashes() > 0) && kind.codec().isEqual(state, entry.state());
         return command(
                 worker, json, isEqual, kind.timing(state).afterUpdate(before, entry.lastDueAt(), clock.millis()));
     }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.WorkerKind;
 import java.util.Objects;

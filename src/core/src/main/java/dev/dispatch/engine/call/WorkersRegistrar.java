@@ -1,11 +1,11 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.observation.MicrometerTraces;
-import dev.dispatch.engine.observation.Traces;
+import dev.dispatch.engine.observation.MicrometerTracePropagator;
+import dev.dispatch.engine.observation.TracePropagator;
 import dev.dispatch.engine.settings.TestEnvironment;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
-import dev.dispatch.engine.turn.TurnSavepoints;
+import dev.dispatch.engine.turn.TurnRollbackInterceptor;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.worker.Worker;
@@ -42,7 +42,7 @@ public record WorkersRegistrar(
         implements BeanDefinitionRegistryPostProcessor {
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-        TurnSavepoints.register(registry);
+        TurnRollbackInterceptor.register(registry);
         ConfigurableListableBeanFactory beans = (ConfigurableListableBeanFactory) registry;
         // A bean behind a scoped proxy has a second definition, and only that one has its type
         Map<String, String> definitions = new LinkedHashMap<>();
@@ -95,6 +95,6 @@ public record WorkersRegistrar(
                 kind,
                 SingletonSupplier.of(() ->
                         beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP)),
-                hasTracing ? new MicrometerTraces(beans) : Traces.NONE);
+                hasTracing ? new MicrometerTracePropagator(beans) : TracePropagator.NONE);
     }
 }

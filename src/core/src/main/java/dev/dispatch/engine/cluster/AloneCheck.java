@@ -42,11 +42,11 @@ public class AloneCheck {
     void run() {
         boolean alone = hazelcast.getCluster().getMembers().size() == 1;
         String advice = alone ? advice(properties.cluster(), ListenAddress.bindAddress(properties)) : null;
-        String next = advice == null ? null : self.city() + Terms.of(" finds no other instance. ") + advice;
+        String next = advice == null ? null : self.name() + Terms.of(" finds no other instance. ") + advice;
         if (next != null && warning == null) {
             log.warn("{}", next);
         } else if (!alone && warning != null) {
-            log.info(Terms.of("{} has found other instances"), self.city());
+            log.info(Terms.of("{} has found other instances"), self.name());
         }
         warning = next;
     }

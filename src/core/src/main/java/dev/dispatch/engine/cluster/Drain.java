@@ -169,7 +169,7 @@ public class Drain implements DisposableBean {
                 && shouldHoldData()
                 && hazelcast.getLifecycleService().isRunning()
                 && System.nanoTime() - start < PROMOTION_TIMEOUT.toNanos()) {
-            ProcessShutdown.requireNone();
+            ProcessShutdown.refuseStartIfInProgress();
             LockSupport.parkNanos(POLL.toNanos());
         }
         StartRefusedException refused = refusal;
@@ -244,7 +244,7 @@ public class Drain implements DisposableBean {
             self.become(State.ACTIVE);
         }
         if (requested && self.state() != State.DRAINING && holdsData()) {
-            log.info(Terms.of("{} is draining; its workers move to the other instances"), self.city());
+            log.info(Terms.of("{} is draining; its workers move to the other instances"), self.name());
             self.become(State.DRAINING);
         }
         if (self.state() == State.DRAINING) {
@@ -261,14 +261,14 @@ public class Drain implements DisposableBean {
         if (holdsData() && dataMembers().size() == 1) {
             log.warn(
                     Terms.of("{} stops draining and stays active: no other instance is left to take its workers"),
-                    self.city());
+                    self.name());
             requested = false;
             instances.control().release(self.id());
             self.become(State.ACTIVE);
         } else if (MemberPromotion.demote(hazelcast) && (isIdle.getAsBoolean() || !requested)) {
-            log.info("{} is drained; it takes no workers until it is resumed or restarted", self.city());
+            log.info("{} is drained; it takes no workers until it is resumed or restarted", self.name());
             self.become(State.DRAINED);
-            events.publishEvent(new InstanceEvent.Drained(self.city()));
+            events.publishEvent(new InstanceEvent.Drained(self.name()));
         }
     }
 
@@ -291,9 +291,9 @@ public class Drain implements DisposableBean {
     }
 
     private void resume(LocalInstance self) {
-        log.info("{} takes workers again", self.city());
+        log.info("{} takes workers again", self.name());
         self.become(State.ACTIVE);
-        events.publishEvent(new InstanceEvent.Resumed(self.city()));
+        events.publishEvent(new InstanceEvent.Resumed(self.name()));
     }
 
     /** Cancels the drain of the last data member. Each instance calls this when a member is gone. */
@@ -316,7 +316,7 @@ public class Drain implements DisposableBean {
                 && holdsData()
                 && System.nanoTime() - start < HANDOVER_TIMEOUT.toNanos()) {
             Optional<Instance> successor =
-                    instances.heirs(instances.self().id()).stream().findFirst();
+                    instances.successors(instances.self().id()).stream().findFirst();
             if (successor.isEmpty() || successor.get().state() == State.ACTIVE) {
                 return;
             }

@@ -58,7 +58,7 @@ public final class InstanceControl {
      */
     public boolean reserveShutdown(UUID id) {
         return reserve(id, 1)
-                || instances.heirs(id).stream().anyMatch(successor -> successor.state() != Instance.State.ACTIVE);
+                || instances.successors(id).stream().anyMatch(successor -> successor.state() != Instance.State.ACTIVE);
     }
 
     private boolean reserve(UUID id, int remaining) {

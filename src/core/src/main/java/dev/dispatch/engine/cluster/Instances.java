@@ -33,7 +33,7 @@ public class Instances {
     private final Cluster cluster;
     private final LocalInstance self;
     private final String host;
-    private final InstanceGate gate;
+    private final Gate gate;
     private final InstanceControl control;
     private final MemberHistory history;
     private final InstantSource clock;
@@ -60,7 +60,7 @@ public class Instances {
         this.clock = clusterClock;
         this.history = new MemberHistory(cluster);
         this.control = new InstanceControl(hazelcast, this, announcements, minimum);
-        this.gate = new InstanceGate(minimum, () -> view().dataMembers(), self::state);
+        this.gate = new Gate(minimum, () -> view().dataMembers(), self::state);
     }
 
     /** Called for each status of an instance, also of this one. */
@@ -75,7 +75,7 @@ public class Instances {
         if (known == null && !status.id().equals(self.id())) {
             self.announceAgain(); // a new instance may have missed the status of this instance
         }
-        Set<UUID> present = present();
+        Set<UUID> present = memberIds();
         Instant since = clock.instant().minus(RETENTION);
         statuses.values()
                 .removeIf(
@@ -99,7 +99,7 @@ public class Instances {
 
     /** The members that are present, leaving or drained, as seen by this instance. */
     public MembershipView membershipView() {
-        Set<UUID> present = present();
+        Set<UUID> present = memberIds();
         return new MembershipView(
                 present,
                 idsIn(Set.of(Instance.State.LEAVING)),
@@ -155,7 +155,7 @@ public class Instances {
     }
 
     /** The name of an instance that is in the cluster, or was within the last minute. */
-    public Optional<String> cityOf(UUID id) {
+    public Optional<String> nameOf(UUID id) {
         return status(id).map(Instance::name);
     }
 
@@ -167,7 +167,7 @@ public class Instances {
     /** The {@linkplain #host host} of the instance with this name. Returns the name itself if no member has it. */
     public String hostOf(String name) {
         return cluster.getMembers().stream()
-                .filter(member -> cityOf(member.getUuid()).filter(name::equals).isPresent())
+                .filter(member -> nameOf(member.getUuid()).filter(name::equals).isPresent())
                 .findFirst()
                 .map(HostName::of)
                 .orElse(name);
@@ -181,7 +181,7 @@ public class Instances {
         return control;
     }
 
-    public InstanceGate gate() {
+    public Gate gate() {
         return gate;
     }
 
@@ -191,7 +191,7 @@ public class Instances {
     }
 
     /** The instances that take the workers of this one when it shuts down: the other active ones, or else a drained one, which resumes. */
-    public List<Instance> heirs(UUID id) {
+    public List<Instance> successors(UUID id) {
         List<Instance> staying = all().stream()
                 .filter(instance -> !instance.id().equals(id) && instance.state() != Instance.State.LEAVING)
                 .toList();
@@ -207,7 +207,7 @@ public class Instances {
     }
 
     /** The ids of all members. */
-    public Set<UUID> present() {
+    public Set<UUID> memberIds() {
         return view().ids();
     }
 

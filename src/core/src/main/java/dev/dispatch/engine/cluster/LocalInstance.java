@@ -60,7 +60,7 @@ public class LocalInstance {
         return hazelcast.getCluster().getLocalMember().getUuid();
     }
 
-    public String city() {
+    public String name() {
         return name;
     }
 

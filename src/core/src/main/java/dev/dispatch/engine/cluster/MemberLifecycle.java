@@ -93,8 +93,8 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
 
     @Override
     public void start() {
-        ProcessShutdown.requireNone();
-        CompactType.announce(hazelcast);
+        ProcessShutdown.refuseStartIfInProgress();
+        CompactType.replicateSchemas(hazelcast);
         // The loops have started by now, so the turns of arriving rosters are not late
         drain.join();
         running = true;
@@ -115,7 +115,7 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
         });
         var unused = checks.scheduleWithFixedDelay(this::checkMember, CHECK_INTERVAL);
         self.announce();
-        publish(new InstanceEvent.Joined(self.city()));
+        publish(new InstanceEvent.Joined(self.name()));
     }
 
     /** Announces the shutdown before the web server stops, so that open pages show it. */
@@ -174,8 +174,8 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
     /** After a merge or a reset, the member has a new id. A reset can also leave it alone. */
     private void onMerged(LocalInstance self) {
         if (hazelcast.getCluster().getMembers().size() > 1) {
-            log.warn("{} rejoined the cluster after a split", self.city());
-            publish(new InstanceEvent.Rejoined(self.city()));
+            log.warn("{} rejoined the cluster after a split", self.name());
+            publish(new InstanceEvent.Rejoined(self.name()));
         }
         if (hasMemberList) {
             drain.wake();
@@ -232,7 +232,7 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
         }
         checksWithoutAddress++;
         if (checksWithoutAddress == 1) {
-            log.warn("{} lost its address {}; it is not ready until the address is back", self.city(), self.address());
+            log.warn("{} lost its address {}; it is not ready until the address is back", self.name(), self.address());
         }
         if (checksWithoutAddress > maxChecksWithoutAddress && choosesAddress && hadOthers) {
             boolean isIpv6 =
@@ -250,7 +250,7 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
 
     private void end(String reason) {
         checks.shutdown();
-        log.error(Terms.of("{} {}; this instance ends"), instances.self().city(), reason);
+        log.error(Terms.of("{} {}; this instance ends"), instances.self().name(), reason);
         AvailabilityChangeEvent.publish(events, this, LivenessState.BROKEN);
     }
 

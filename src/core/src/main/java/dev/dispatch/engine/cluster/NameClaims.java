@@ -64,7 +64,7 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
             LocalInstance self = instance.apply(claim());
             Claim holder = tryRenew(self);
             if (holder == null || properties.instanceName() != null) {
-                requireFree(self.city(), holder);
+                requireFree(self.name(), holder);
                 return self;
             }
         }
@@ -72,7 +72,7 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
 
     /** Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is free. */
     String claim() {
-        ProcessShutdown.requireNone();
+        ProcessShutdown.refuseStartIfInProgress();
         String name = properties.instanceName();
         if (isPostponed()) {
             return name != null ? name : defaultNames().findFirst().orElseThrow();
@@ -157,7 +157,7 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
             self.rename(claim());
             holder = tryRenew(self);
         }
-        requireFree(self.city(), holder);
+        requireFree(self.name(), holder);
     }
 
     /** The claim of another live instance that has the name; null if it is ours. */
@@ -167,7 +167,7 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
             return null;
         }
         Claim mine = new Claim(self.id(), self.url(), key.derive(SEAL));
-        return RETRY.<@Nullable Claim>invoke(() -> claim(self.city(), mine));
+        return RETRY.<@Nullable Claim>invoke(() -> claim(self.name(), mine));
     }
 
     private void requireFree(String name, @Nullable Claim holder) {

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Tells the {@link InstanceGate} whether this instance is on the side of the cluster that may act. In an application
+ * Tells the {@link Gate} whether this instance is on the side of the cluster that may act. In an application
  * with a store, the member list decides that. No method blocks, and any thread may call them.
  */
 public interface PermitSource {

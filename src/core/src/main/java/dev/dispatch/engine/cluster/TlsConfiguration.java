@@ -1,6 +1,6 @@
 package dev.dispatch.engine.cluster;
 
-import dev.dispatch.engine.cluster.member.Directory;
+import dev.dispatch.engine.cluster.member.InstanceDirectory;
 import dev.dispatch.engine.cluster.member.MemberTls;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.InvalidSettingsException;
@@ -28,7 +28,7 @@ class TlsConfiguration {
     MemberTls memberTls(
             DispatchProperties properties,
             ObjectProvider<SslBundles> bundles,
-            ObjectProvider<Directory> directories,
+            ObjectProvider<InstanceDirectory> directories,
             PasswordKey password) {
         boolean beyondLoopback = !ListenAddress.bindAddress(properties).isLoopbackAddress();
         String bundle = properties.cluster().sslBundle();
@@ -42,7 +42,7 @@ class TlsConfiguration {
             return MemberTls.ofBundle(bundles.getIfAvailable(DefaultSslBundleRegistry::new), bundle);
         }
         // By the settings alone: an outage of the database must not change which secret counts
-        Directory directory = directories.getIfAvailable();
+        InstanceDirectory directory = directories.getIfAvailable();
         if (directory != null) {
             return MemberTls.ofSecret(
                     directory.secret(),

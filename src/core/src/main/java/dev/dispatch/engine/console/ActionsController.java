@@ -6,9 +6,9 @@ import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerQuery;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -93,10 +93,10 @@ record ActionsController(KindLookup kinds) {
                     : kind.rosters()
                             .change(
                                     selection,
-                                    part -> new WorkerCommand.SteerWorkers(
+                                    part -> new WorkerCommand.ControlWorkers(
                                             command,
                                             part,
-                                            WorkerRoster.Steering.valueOf(action.toUpperCase(Locale.ROOT)),
+                                            WorkerRoster.Control.valueOf(action.toUpperCase(Locale.ROOT)),
                                             now));
             AuditLog.log(request, "%s %d of %s".formatted(PAST_TENSE.get(action), changed, subject));
             return changed;
@@ -166,7 +166,8 @@ record ActionsController(KindLookup kinds) {
         String change = "edited the state of '%s' of %s"
                 .formatted(worker.name(), kind.kind().name());
         try {
-            boolean isMade = kind.edit(worker, state.getBytes(StandardCharsets.UTF_8)) == WorkerRoster.Update.MADE;
+            boolean isMade =
+                    kind.edit(worker, state.getBytes(StandardCharsets.UTF_8)) == WorkerRoster.UpdateResult.MADE;
             if (isMade) {
                 AuditLog.log(request, change);
             }

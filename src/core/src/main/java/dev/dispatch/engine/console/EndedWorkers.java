@@ -52,7 +52,7 @@ record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
 
     private Stream<WorkerSnapshot> inRosters(Set<Integer> keys, String search) {
         long since = since();
-        return client.rosters().query(keys, new WorkerCommand.FindEnds(search)).values().stream()
+        return client.rosters().query(keys, new WorkerCommand.FindRecentlyEnded(search)).values().stream()
                 .flatMap(slice -> slice.workers().stream())
                 .filter(ended -> ended.endedAt() >= since)
                 .sorted(LATEST_FIRST);

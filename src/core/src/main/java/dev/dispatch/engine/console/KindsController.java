@@ -3,7 +3,7 @@ package dev.dispatch.engine.console;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.history.Activity;
 import dev.dispatch.engine.history.FailureGroup;
-import dev.dispatch.engine.history.Survey;
+import dev.dispatch.engine.history.RosterOverview;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.turn.WorkerSettings;
@@ -54,18 +54,18 @@ record KindsController(KindLookup kinds) {
     }
 
     private KindResource count(KindClient<?> client) {
-        Map<Integer, Survey> byKey = survey(client, System.currentTimeMillis());
-        Collection<Survey> rosters = byKey.values();
+        Map<Integer, RosterOverview> byKey = survey(client, System.currentTimeMillis());
+        Collection<RosterOverview> rosters = byKey.values();
         Map<Integer, String> stranded = kinds.stranded().apply(client.kind().name());
         WorkerSettings settings = client.kind().settings();
         return new KindResource(
                 client.kind().name(),
-                rosters.stream().mapToLong(Survey::workers).sum(),
-                rosters.stream().mapToLong(Survey::failing).sum(),
-                rosters.stream().mapToLong(Survey::paused).sum(),
+                rosters.stream().mapToLong(RosterOverview::workers).sum(),
+                rosters.stream().mapToLong(RosterOverview::failing).sum(),
+                rosters.stream().mapToLong(RosterOverview::paused).sum(),
                 settings.timeout().toMillis(),
-                rosters.stream().mapToLong(Survey::running).sum(),
-                rosters.stream().mapToLong(Survey::overdue).sum(),
+                rosters.stream().mapToLong(RosterOverview::running).sum(),
+                rosters.stream().mapToLong(RosterOverview::overdue).sum(),
                 settings.keepEnded().toMillis(),
                 stranded.values().stream().distinct().sorted().toList(),
                 byKey.entrySet().stream()
@@ -77,14 +77,16 @@ record KindsController(KindLookup kinds) {
     ServerResponse find(ServerRequest request) {
         Http.parameters(request);
         long now = System.currentTimeMillis();
-        Collection<Survey> rosters = survey(kinds.of(request), now).values();
+        Collection<RosterOverview> rosters = survey(kinds.of(request), now).values();
         return Http.json(new SurveyResource(
-                Survey.minutes(rosters, now),
-                Survey.causes(rosters).stream().map(SurveyResource.Cause::new).toList()));
+                RosterOverview.minutes(rosters, now),
+                RosterOverview.causes(rosters).stream()
+                        .map(SurveyResource.Cause::new)
+                        .toList()));
     }
 
-    private static Map<Integer, Survey> survey(KindClient<?> client, long now) {
+    private static Map<Integer, RosterOverview> survey(KindClient<?> client, long now) {
         RosterAccess rosters = client.rosters();
-        return rosters.query(rosters.keys(), new WorkerCommand.SurveyRoster(now));
+        return rosters.query(rosters.keys(), new WorkerCommand.FindOverview(now));
     }
 }

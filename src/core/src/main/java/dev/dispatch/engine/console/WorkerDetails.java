@@ -3,8 +3,8 @@ package dev.dispatch.engine.console;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.history.History;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -65,7 +65,7 @@ record WorkerDetails(
         String schedule = null;
         String unreadable = null;
         try {
-            schedule = worker.lives() ? kind.kind().describeSchedule(worker) : null;
+            schedule = worker.isAlive() ? kind.kind().describeSchedule(worker) : null;
         } catch (RuntimeException e) {
             unreadable = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
         }

@@ -6,8 +6,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -46,9 +46,9 @@ record WorkerResource(
 
     static WorkerResource of(WorkerSnapshot worker, @Nullable String instance, @Nullable String host) {
         WorkerEntry entry = WorkerEntry.of(worker);
-        WorkerEntry.Attempt attempt = worker.lives() ? entry.attempt() : null;
+        WorkerEntry.Attempt attempt = worker.isAlive() ? entry.attempt() : null;
         WorkerEntry.Failure failure = entry.failure();
-        long next = worker.lives() ? worker.nextTurnAt() : Roster.NEVER;
+        long next = worker.isAlive() ? worker.nextTurnAt() : Roster.NEVER;
         String how =
                 worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? "finished" : "terminated";
         boolean hasOutcome = entry.isFailing() || entry.lastDueAt() != WorkerEntry.NO_TURN;
@@ -68,6 +68,6 @@ record WorkerResource(
                                 Instant.ofEpochMilli(failure.at()), failure.message(), KindLookup.id(failure.cause())),
                 host,
                 worker.turns(),
-                worker.lives() ? null : new End(Instant.ofEpochMilli(worker.endedAt()), how));
+                worker.isAlive() ? null : new End(Instant.ofEpochMilli(worker.endedAt()), how));
     }
 }

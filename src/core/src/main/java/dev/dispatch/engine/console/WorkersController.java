@@ -6,9 +6,9 @@ import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.store.WorkerStore;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ record WorkersController(
                 .or(() -> ended.equals("true") ? new EndedWorkers(kind, store.get()).find(name) : Optional.empty())
                 .orElseThrow(() -> KindLookup.noWorker(given));
         WorkerResource summary =
-                worker.lives() ? resource(kind.rosters().locate(worker)) : WorkerResource.ofEnded(worker);
+                worker.isAlive() ? resource(kind.rosters().locate(worker)) : WorkerResource.ofEnded(worker);
         return Http.json(WorkerDetails.of(summary, worker, kind, traceUrl));
     }
 

@@ -34,7 +34,7 @@ public record History(
     /** Successful turns that are less than this time apart share one line. */
     private static final long FREQUENT_MILLIS = 50_000;
 
-    /** How many lines a failing worker keeps with {@link Room#MINIMAL}. */
+    /** How many lines a failing worker keeps with {@link Detail#MINIMAL}. */
     private static final int MINIMAL_LINES = 3;
 
     private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}]");
@@ -49,7 +49,7 @@ public record History(
     }
 
     /** The level of detail that a roster can afford for each history. */
-    public enum Room {
+    public enum Detail {
         /** Each attempt that is not frequent. */
         ALL,
         /** Failures, and the counts of the turns between them. */
@@ -72,14 +72,14 @@ public record History(
     /**
      * Returns a history with this line as its latest. Older lines are combined or dropped to fit the level of detail.
      */
-    public History after(@Nullable History before, Room detail) {
+    public History after(@Nullable History before, Detail detail) {
         boolean isSuccess = outcome == Outcome.COMPLETED || outcome == Outcome.FINISHED;
         boolean isCounted = before != null
                 && outcome == Outcome.COMPLETED
                 && before.outcome == Outcome.COMPLETED
-                && (detail != Room.ALL || at - before.at < FREQUENT_MILLIS);
+                && (detail != Detail.ALL || at - before.at < FREQUENT_MILLIS);
         History rest = before != null && isCounted ? before.earlier : before;
-        int lines = detail != Room.MINIMAL ? MAX_LINES : outcome == Outcome.COMPLETED ? 1 : MINIMAL_LINES;
+        int lines = detail != Detail.MINIMAL ? MAX_LINES : outcome == Outcome.COMPLETED ? 1 : MINIMAL_LINES;
         return new History(
                 at,
                 tookMillis,
@@ -87,7 +87,7 @@ public record History(
                 before != null && isCounted ? Math.max(before.count, before.count + 1) : 1,
                 host,
                 message,
-                isSuccess && detail != Room.ALL ? null : trace,
+                isSuccess && detail != Detail.ALL ? null : trace,
                 rest == null ? null : rest.first(lines - 1));
     }
 

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.membership;
 
-import dev.dispatch.engine.cluster.member.Directory;
+import dev.dispatch.engine.cluster.member.InstanceDirectory;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tells what the {@link Heartbeat} has read about the other instances. A starting member finds its cluster by these answers. Thread-safe. */
-public final class DatabaseDirectory implements Directory {
+public final class DatabaseDirectory implements InstanceDirectory {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Logger log = LoggerFactory.getLogger(DatabaseDirectory.class);
 

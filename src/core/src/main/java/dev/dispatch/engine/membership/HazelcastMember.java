@@ -11,7 +11,7 @@ import com.hazelcast.core.HazelcastInstanceAware;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberReset;
-import dev.dispatch.engine.cluster.member.MemberState;
+import dev.dispatch.engine.cluster.member.MemberShutdownState;
 import dev.dispatch.engine.cluster.member.RecordCodec;
 import dev.dispatch.engine.membership.LocalMember.Peer;
 import java.net.InetSocketAddress;
@@ -40,7 +40,7 @@ final class HazelcastMember implements LocalMember {
     /**
      * The answer to a ping.
      *
-     * @param actsWithSender see {@link ListGate#actsWith}
+     * @param actsWithSender see {@link MemberListPermits#actsWith}
      * @param seenAt the last heartbeat that the instance has written; 0 if it lacks the database, or has stopped
      */
     record Pong(boolean actsWithSender, long seenAt) {}
@@ -51,8 +51,8 @@ final class HazelcastMember implements LocalMember {
 
     private final UUID self;
     private final Cluster cluster;
-    private final MemberState state;
-    private final Questions questions;
+    private final MemberShutdownState state;
+    private final RemoteExecutor questions;
     private final CompletionStage<MemberReset> reset;
     private volatile View view = new View(Set.of(), Map.of());
 
@@ -65,11 +65,11 @@ final class HazelcastMember implements LocalMember {
                 1,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                task -> Questions.daemon("membership-ping", task));
+                task -> RemoteExecutor.daemon("membership-ping", task));
         this.cluster = hazelcast.getCluster();
         this.self = process(cluster.getLocalMember());
-        this.state = new MemberState(hazelcast);
-        this.questions = new Questions(hazelcast, EXECUTOR, TIMEOUT, sender);
+        this.state = new MemberShutdownState(hazelcast);
+        this.questions = new RemoteExecutor(hazelcast, EXECUTOR, TIMEOUT, sender);
         this.reset = reset;
     }
 

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the heartbeat of this instance to the database, and reads a {@link MembershipSnapshot} of all instances. Only one thread may call {@link
- * #beat} and {@link #end}; any thread may call the other methods.
+ * #beat} and {@link #deregister}; any thread may call the other methods.
  */
 public final class Heartbeat {
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -188,7 +188,7 @@ public final class Heartbeat {
     }
 
     /** Deletes the rows of this instance, so that no other one waits for it. It must not act or beat again. */
-    public void end() {
+    public void deregister() {
         table.delete(self.process(), Long.MAX_VALUE);
         table.deleteReport(self.process());
     }

@@ -17,7 +17,7 @@ public interface LocalMember {
     /** Whether the member has begun to shut down. In the end it sees only itself, although the others are well. */
     boolean isLeaving();
 
-    /** Calls {@link ListGate#actsWith} at another member. Fails if there is no answer within two seconds. */
+    /** Calls {@link MemberListPermits#actsWith} at another member. Fails if there is no answer within two seconds. */
     CompletionStage<Boolean> ping(UUID member);
 
     /** Drops all data, and joins the cluster at these addresses as a lite member with a new id. Stays alone if it cannot join. */

@@ -44,8 +44,8 @@ public final class MembershipService implements MemberConfigCustomizer {
     private final StepLoop permitLoop;
 
     // Null until the member has started
-    private volatile @Nullable ListGate permits;
-    private volatile @Nullable ListUpdater updater;
+    private volatile @Nullable MemberListPermits permits;
+    private volatile @Nullable MemberListUpdater updater;
 
     private volatile boolean isStopped;
 
@@ -87,7 +87,7 @@ public final class MembershipService implements MemberConfigCustomizer {
     public PermitSource start(HazelcastInstance hazelcast, MemberReset reset) {
         HazelcastMember member = new HazelcastMember(hazelcast, resetsAllowed.thenApply(allowed -> reset));
         wait.retry(new SameStoreCheck(member, heartbeat, directory)::tryToVerify);
-        ListGate started = new ListGate(
+        MemberListPermits started = new MemberListPermits(
                 heartbeat.self.process(),
                 member,
                 settings.failureDetection(),
@@ -95,7 +95,7 @@ public final class MembershipService implements MemberConfigCustomizer {
                 System::nanoTime,
                 heartbeatLoop::wake);
         permits = started;
-        updater = new ListUpdater(heartbeat, started, member, settings.minimumInstances(), System::nanoTime);
+        updater = new MemberListUpdater(heartbeat, started, member, settings.minimumInstances(), System::nanoTime);
         member.onViewChange(permitLoop::wake);
         permitLoop.start();
         return started;
@@ -120,7 +120,7 @@ public final class MembershipService implements MemberConfigCustomizer {
     /** Denies the permit for good, and deletes the rows of this instance. Idempotent. The member must have shut down. */
     public synchronized void stop() {
         if (!isStopped) {
-            Optional.ofNullable(permits).ifPresent(ListGate::close);
+            Optional.ofNullable(permits).ifPresent(MemberListPermits::close);
             isStopped = true;
             permitLoop.stop(Duration.ZERO);
             heartbeatLoop.stop(STOP_TIMEOUT);
@@ -132,7 +132,7 @@ public final class MembershipService implements MemberConfigCustomizer {
     }
 
     private long beat() {
-        ListUpdater started = updater;
+        MemberListUpdater started = updater;
         if (started != null) {
             return started.step();
         }
@@ -142,14 +142,14 @@ public final class MembershipService implements MemberConfigCustomizer {
 
     private void deregister() {
         try {
-            heartbeat.end();
+            heartbeat.deregister();
         } catch (StoreException e) {
             log.debug("The row of this instance stays until another one finds it dead", e);
         }
     }
 
     private Pong answerPing(UUID sender) {
-        ListGate started = permits;
+        MemberListPermits started = permits;
         long seenAt = heartbeat
                 .latest()
                 .filter(read -> !isStopped && heartbeat.failedAt().isEmpty())

@@ -105,7 +105,7 @@ public final class Overview {
 
     private final Cluster cluster;
     private final Set<Partition> partitions;
-    private final InstanceQuery<Answer> query;
+    private final PeerQuery<Answer> query;
     private final Instances instances;
     private final AloneCheck alone;
     private final Optional<WorkerStore> store;
@@ -125,7 +125,7 @@ public final class Overview {
         this.alone = alone;
         this.store = store;
         this.directory = directory;
-        this.query = new InstanceQuery<>(hazelcast, "overview", TIMEOUT, this::answer);
+        this.query = new PeerQuery<>(hazelcast, "overview", TIMEOUT, this::answer);
     }
 
     /** Adds the protocol, and what does not change while this instance runs. {@code version} is that of the application. */

@@ -20,7 +20,7 @@ final class Rejoiner {
     private static final Duration MAX_BACKOFF = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(Rejoiner.class);
 
-    private final ListGate permits;
+    private final MemberListPermits permits;
     private final LocalMember member;
     private final LongSupplier nanoTime;
 
@@ -30,7 +30,7 @@ final class Rejoiner {
     private long backoff;
     private volatile long endedAt;
 
-    Rejoiner(ListGate permits, LocalMember member, LongSupplier nanoTime) {
+    Rejoiner(MemberListPermits permits, LocalMember member, LongSupplier nanoTime) {
         this.permits = permits;
         this.member = member;
         this.nanoTime = nanoTime;

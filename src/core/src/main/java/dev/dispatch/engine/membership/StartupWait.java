@@ -25,7 +25,7 @@ record StartupWait(BooleanSupplier isStopped) {
     private boolean poll(BooleanSupplier condition, Duration timeout, Duration pause) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            ProcessShutdown.requireNone();
+            ProcessShutdown.refuseStartIfInProgress();
             if (isStopped.getAsBoolean() || Thread.currentThread().isInterrupted()) {
                 throw new StartRefusedException("Stopped during the start");
             }

@@ -25,7 +25,7 @@ final class StepLoop {
     StepLoop(String name, LongSupplier step, Runnable afterStop, ErrorHandler failures) {
         this.step = step;
         this.failures = failures;
-        this.thread = Questions.daemon(name, () -> {
+        this.thread = RemoteExecutor.daemon(name, () -> {
             repeat();
             afterStop.run();
         });

@@ -10,8 +10,8 @@
  *       Hazelcast removes the member from the view. A frozen or cut-off instance closes nothing, so {@code FastFailover} removes it after {@code
  *       failure-detection}. Both classes are in {@code cluster.member}.
  *   <li>Hazelcast promotes the backups of the lost rosters, while the next three steps run.
- *   <li>{@link ListGate} finds that the view lacks a listed member, and suspends the permit. New turns and calls wait at all instances.
- *   <li>The {@link ListUpdater} of each instance reports its view in the database. When the reports agree, one instance replaces the list by
+ *   <li>{@link MemberListPermits} finds that the view lacks a listed member, and suspends the permit. New turns and calls wait at all instances.
+ *   <li>The {@link MemberListUpdater} of each instance reports its view in the database. When the reports agree, one instance replaces the list by
  *       compare-and-set. {@link ClusterSide} has the rules: half of the instances may do that at once, and fewer must wait 10 s.
  *   <li>Each instance reads the new epoch, and its permit is granted again.
  *   <li>{@code CommitLoop}, in {@code save}, compares each roster with the store, and loads the rosters that are stale or missing.

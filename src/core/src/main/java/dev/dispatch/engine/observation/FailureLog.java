@@ -38,7 +38,7 @@ public final class FailureLog {
     }
 
     /** Adds the stack trace the first time that these causes occur. */
-    public void log(String worker, String problem, Causes causes) {
+    public void log(String worker, String problem, CauseChain causes) {
         if (causes.isPrintable() && admitsStackTrace(causes.fingerprint())) {
             log.warn(LINE, worker, kind, problem, causes.failure());
             return;

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.outbox.Transactions.Action;
+import dev.dispatch.engine.outbox.CurrentTransaction.Action;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

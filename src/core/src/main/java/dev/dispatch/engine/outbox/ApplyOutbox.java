@@ -2,15 +2,15 @@ package dev.dispatch.engine.outbox;
 
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.Receipt;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.OutboxReceipt;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies rows of the outbox, one of each name, and answers the ids of those that must wait; see {@link WorkerRoster#apply}.
+ * Applies rows of the outbox, one of each name, and answers the ids of those that must wait; see {@link WorkerRoster#applyOutboxRow}.
  */
 public record ApplyOutbox(Mark from, List<Change> changes, long now) implements WorkerCommand<long[]> {
 
@@ -23,7 +23,8 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now) implements 
      * @param command null if the sender cannot apply the row, which then waits
      * @param expected the answer of the command if the row is done
      */
-    public record Change(Receipt row, @Nullable RosterCommand<Integer> command, int expected, boolean isFollowed) {
+    public record Change(
+            OutboxReceipt row, @Nullable RosterCommand<Integer> command, int expected, boolean isFollowed) {
 
         private boolean tryOn(WorkerRoster roster) {
             return command != null && (command.run(roster) == expected || expected == ANY);
@@ -34,7 +35,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now) implements 
     public long[] run(WorkerRoster roster) {
         LongStream.Builder waiting = LongStream.builder();
         for (Change change : changes) {
-            if (!roster.apply(change.row(), from, () -> change.tryOn(roster), change.isFollowed(), now)) {
+            if (!roster.applyOutboxRow(change.row(), from, () -> change.tryOn(roster), change.isFollowed(), now)) {
                 waiting.add(change.row().id());
             }
         }

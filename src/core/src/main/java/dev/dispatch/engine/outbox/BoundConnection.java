@@ -10,7 +10,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Inspects the connection that Spring has bound to this thread for one data source. Unlike {@link Transactions}, it needs the
+ * Inspects the connection that Spring has bound to this thread for one data source. Unlike {@link CurrentTransaction}, it needs the
  * JDBC classes of Spring. It uses reflection, because Spring does not expose this state, and because JPA may be absent.
  */
 final class BoundConnection {

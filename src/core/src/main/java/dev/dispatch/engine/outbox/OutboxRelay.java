@@ -3,14 +3,14 @@ package dev.dispatch.engine.outbox;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerLookup;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.Relay;
 import dev.dispatch.engine.save.RosterRequests;
 import java.time.InstantSource;
@@ -134,12 +134,12 @@ public final class OutboxRelay implements Relay {
     /** Applies and removes the first row of each name, and returns how many are applied. If a row must wait, it removes all rows of its name. */
     private int applyNextRowOfEachWorker(
             Map<WorkerKey, Queue<PendingRow>> rows, Map<RosterId, Mark> loaded, RosterRequests requests) {
-        Map<WorkerKey, WorkerLookup> present = findReplaced(rows, requests);
+        Map<WorkerKey, WorkerLookupResult> present = findReplaced(rows, requests);
         long now = clock.millis();
         Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
         rows.forEach((name, queue) -> {
             WorkerSnapshot worker =
-                    present.getOrDefault(name, WorkerLookup.UNKNOWN).worker();
+                    present.getOrDefault(name, WorkerLookupResult.UNKNOWN).worker();
             changes.computeIfAbsent(name.roster(), id -> new ArrayList<>()).add(change(queue.remove(), worker, now));
         });
         Map<RosterId, long[]> answers = requests.submit(
@@ -162,10 +162,11 @@ public final class OutboxRelay implements Relay {
     }
 
     /** Reads the workers whose next row is a put, because their new deadline depends on the present one. */
-    private Map<WorkerKey, WorkerLookup> findReplaced(Map<WorkerKey, Queue<PendingRow>> rows, RosterRequests requests) {
+    private Map<WorkerKey, WorkerLookupResult> findReplaced(
+            Map<WorkerKey, Queue<PendingRow>> rows, RosterRequests requests) {
         Map<WorkerKey, Queue<PendingRow>> puts = new LinkedHashMap<>(rows);
         puts.values().removeIf(queue -> !isPut(queue.element()));
-        return requests.<WorkerKey, WorkerLookup>ask(
+        return requests.<WorkerKey, WorkerLookupResult>ask(
                         puts.keySet(),
                         name -> new RosterRequests.Request<>(name.roster(), new RosterQuery.FindWorker(name.worker())))
                 .given();
@@ -176,7 +177,7 @@ public final class OutboxRelay implements Relay {
     }
 
     private ApplyOutbox.Change change(PendingRow row, @Nullable WorkerSnapshot replaced, long now) {
-        int put = replaced == null ? 1 : WorkerRoster.Update.MADE.ordinal();
+        int put = replaced == null ? 1 : WorkerRoster.UpdateResult.MADE.ordinal();
         return new ApplyOutbox.Change(
                 row.receipt(), command(row, replaced, now), isPut(row) ? put : ApplyOutbox.ANY, row.isFollowed());
     }
@@ -202,7 +203,7 @@ public final class OutboxRelay implements Relay {
                 replaced != null
                         ? kind(row.roster()).replacement(replaced, row.worker())
                         : new WorkerCommand.EnlistWorkers(id, NewWorkers.of(List.of(row.worker())), row.enlistAt());
-            case RUN -> new WorkerCommand.SteerWorkers(id, named, WorkerRoster.Steering.RUN, now);
+            case RUN -> new WorkerCommand.ControlWorkers(id, named, WorkerRoster.Control.RUN, now);
             case TERMINATE -> new RosterCommand.Terminate(id, named, now);
         };
     }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.NewWorker;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

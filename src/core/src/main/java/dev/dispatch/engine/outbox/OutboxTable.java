@@ -1,9 +1,9 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link Outbox} inserts them. Thread-safe. */
+/** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} inserts them. Thread-safe. */
 public final class OutboxTable {
     /**
      * The statistics of the outbox are always outdated, so each part of this query leaves the planner only one good index. With
@@ -85,7 +85,7 @@ public final class OutboxTable {
                 row.getString("trace"));
         return new PendingRow(
                 new RosterId(row.getString("kind"), row.getInt("roster")),
-                new Receipt(worker.name(), row.getLong("id"), createdAt),
+                new OutboxReceipt(worker.name(), row.getLong("id"), createdAt),
                 row.getString("operation"),
                 worker,
                 Math.max(createdAt, row.getLong("last_gone") + 1),
@@ -93,14 +93,14 @@ public final class OutboxTable {
     }
 
     /** Identifies all committed rows, by roster. */
-    public Map<RosterId, List<Receipt>> receipts() {
+    public Map<RosterId, List<OutboxReceipt>> receipts() {
         return database.query(jdbc -> {
-            Map<RosterId, List<Receipt>> rows = new HashMap<>();
+            Map<RosterId, List<OutboxReceipt>> rows = new HashMap<>();
             database.dialect()
                     .committedOnly(jdbc)
                     .query("SELECT kind, roster, name, id, created_at FROM dispatch_outbox", row -> {
                         rows.computeIfAbsent(new RosterId(row.getString(1), row.getInt(2)), id -> new ArrayList<>())
-                                .add(new Receipt(row.getString(3), row.getLong(4), row.getLong(5)));
+                                .add(new OutboxReceipt(row.getString(3), row.getLong(4), row.getLong(5)));
                     });
             return rows;
         });
@@ -117,8 +117,8 @@ public final class OutboxTable {
      * Deletes applied rows in the transaction of a save. It deletes them one by one: for a list of ids, MySQL may scan the table,
      * and wait for the rows of open transactions.
      */
-    public static void delete(JdbcTemplate jdbc, Stream<Receipt> rows) {
-        List<Object[]> keys = rows.sorted(Comparator.comparingLong(Receipt::id))
+    public static void delete(JdbcTemplate jdbc, Stream<OutboxReceipt> rows) {
+        List<Object[]> keys = rows.sorted(Comparator.comparingLong(OutboxReceipt::id))
                 .map(row -> new Object[] {row.id(), row.createdAt(), row.name()})
                 .toList();
         if (!keys.isEmpty()) {

@@ -17,7 +17,7 @@ public final class OutboxWriter {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private record WakeAfterCommit(OutboxWriter writer, int key) implements Transactions.Action {
+    private record WakeAfterCommit(OutboxWriter writer, int key) implements CurrentTransaction.Action {
 
         @Override
         public void run(boolean isLate) {
@@ -29,7 +29,7 @@ public final class OutboxWriter {
         }
     }
 
-    private final Outbox outbox;
+    private final OutboxInserter outbox;
     private final Rosters rosters;
 
     /** Collects rosters while a wake-up call is under way, so that many commits share the next call. */
@@ -37,7 +37,7 @@ public final class OutboxWriter {
 
     private boolean isSending;
 
-    public OutboxWriter(Outbox outbox, Rosters rosters) {
+    public OutboxWriter(OutboxInserter outbox, Rosters rosters) {
         this.outbox = outbox;
         this.rosters = rosters;
     }
@@ -52,12 +52,13 @@ public final class OutboxWriter {
             wake(row.roster().key());
         } else {
             outbox.add(row);
-            Transactions.afterCommit(new WakeAfterCommit(this, row.roster().key()));
+            CurrentTransaction.afterCommit(
+                    new WakeAfterCommit(this, row.roster().key()));
         }
         return true;
     }
 
-    /** See {@link Outbox#addBehindOthers}. */
+    /** See {@link OutboxInserter#addBehindOthers}. */
     public boolean addBehindOthers(OutboxRow row) {
         boolean isAdded = outbox.addBehindOthers(row);
         if (isAdded) {

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.NewWorker;
 
 /**
  * A committed {@link OutboxRow} that waits for the relay.
@@ -14,4 +14,9 @@ import dev.dispatch.engine.roster.RosterId;
  * @param isFollowed whether the outbox has a later row for the same worker, also beyond this page
  */
 public record PendingRow(
-        RosterId roster, Receipt receipt, String operation, NewWorker worker, long enlistAt, boolean isFollowed) {}
+        RosterId roster,
+        OutboxReceipt receipt,
+        String operation,
+        NewWorker worker,
+        long enlistAt,
+        boolean isFollowed) {}

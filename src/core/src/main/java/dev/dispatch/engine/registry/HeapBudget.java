@@ -2,7 +2,7 @@ package dev.dispatch.engine.registry;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.worker.InsufficientMemoryException;
 import java.util.Collection;

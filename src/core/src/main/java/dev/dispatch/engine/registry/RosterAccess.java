@@ -3,7 +3,7 @@ package dev.dispatch.engine.registry;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSelection;
@@ -41,9 +41,9 @@ public interface RosterAccess {
     LocatedWorker locate(WorkerSnapshot worker);
 
     /** Looks up the living worker of exactly this name, or else its latest tombstone. */
-    default WorkerLookup lookUp(String name) {
+    default WorkerLookupResult lookUp(String name) {
         int key = key(name);
-        return query(Set.of(key), new RosterQuery.FindWorker(name)).getOrDefault(key, WorkerLookup.UNKNOWN);
+        return query(Set.of(key), new RosterQuery.FindWorker(name)).getOrDefault(key, WorkerLookupResult.UNKNOWN);
     }
 
     default WorkerSelection.Count count(WorkerSelection selection) {

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.registry;
 
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -72,7 +72,7 @@ public final class RosterClient implements RosterAccess {
         return parkNanos;
     }
 
-    public InstanceGate gate() {
+    public Gate gate() {
         return instances.gate();
     }
 
@@ -100,7 +100,7 @@ public final class RosterClient implements RosterAccess {
         return execute(commands).values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** Executes one command per roster, in parallel. An application with a store uses {@link StoredCalls} instead. */
+    /** Executes one command per roster, in parallel. An application with a store uses {@link DurableCallClient} instead. */
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
 
         long start = nanoTime.getAsLong();
@@ -167,7 +167,7 @@ public final class RosterClient implements RosterAccess {
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         long start = nanoTime.getAsLong();
-        long since = awaitPermit(start, InstanceGate.REFUSED).since();
+        long since = awaitPermit(start, Gate.REFUSED).since();
         return query(start, keys, since == 0 ? query : new WorkerCommand.IfCompared<>(since, query));
     }
 

@@ -3,7 +3,7 @@ package dev.dispatch.engine.registry;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.Roster;
@@ -33,7 +33,7 @@ import org.springframework.util.ErrorHandler;
  * several instances rejoin together: one of them may acknowledge a change to a roster that another has just copied.
  * Only Hazelcast merges that change.
  */
-public class RosterMerges implements InstanceGate.MergeProgress, LifecycleListener, AutoCloseable {
+public class RosterMerges implements Gate.MergeProgress, LifecycleListener, AutoCloseable {
     private static final int RETRY_SECONDS = 1;
     private static final int TIMEOUT_SECONDS = 10;
 

@@ -11,17 +11,17 @@ import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Exchange;
 import dev.dispatch.engine.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.HashMap;
@@ -81,7 +81,7 @@ public class Rosters {
                 .setMergePolicyConfig(new MergePolicyConfig(mergePolicy.getName(), 1));
     }
 
-    InstanceGate gate() {
+    Gate gate() {
         return instances.gate();
     }
 
@@ -117,8 +117,8 @@ public class Rosters {
 
     /** Ends attempts of a roster, and begins others if it is at home here. The stage completes when backups have done the same. */
     public CompletionStage<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
-        WorkerCommand.HandOut command =
-                new WorkerCommand.HandOut(new WorkerCommand.ExchangeTurns(exchange, !stored), watcher);
+        WorkerCommand.ExchangeOperation command =
+                new WorkerCommand.ExchangeOperation(new WorkerCommand.ExchangeTurns(exchange, !stored), watcher);
         return submit(key, command).thenApplyAsync(command::answer, Runnable::run);
     }
 
@@ -241,12 +241,12 @@ public class Rosters {
     }
 
     /** The name of the instance where the workers of a roster live. A local read. */
-    public String cityOf(int key) {
+    public String ownerName(int key) {
         return nameOf(ownerId(key));
     }
 
-    public String ownCity() {
-        return instances.self().city();
+    public String localInstanceName() {
+        return instances.self().name();
     }
 
     private UUID ownerId(int key) {
@@ -254,6 +254,6 @@ public class Rosters {
     }
 
     private String nameOf(UUID member) {
-        return instances.cityOf(member).orElse("unknown");
+        return instances.nameOf(member).orElse("unknown");
     }
 }

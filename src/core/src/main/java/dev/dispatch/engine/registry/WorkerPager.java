@@ -87,7 +87,7 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
         Map<String, Map<Integer, Slice>> slicesByCity = new TreeMap<>(order);
         client.query(rosters.all(), new RosterQuery.SelectWorkers(query, 0))
                 .forEach((key, slice) -> slicesByCity
-                        .computeIfAbsent(rosters.cityOf(key), instance -> new HashMap<>())
+                        .computeIfAbsent(rosters.ownerName(key), instance -> new HashMap<>())
                         .put(key, slice));
         List<LocatedWorker> workers = new ArrayList<>();
         long before = 0;

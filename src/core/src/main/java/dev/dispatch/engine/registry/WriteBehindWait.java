@@ -1,6 +1,6 @@
 package dev.dispatch.engine.registry;
 
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Objects;
@@ -27,6 +27,6 @@ record WriteBehindWait(Rosters rosters, RequestRetrier retrier) {
 
     private static WorkersUnavailableException reloaded() {
         return new WorkersUnavailableException(
-                "The workers were loaded again from the store, or merged after a split; " + InstanceGate.UNKNOWN, null);
+                "The workers were loaded again from the store, or merged after a split; " + Gate.UNKNOWN, null);
     }
 }

@@ -42,9 +42,7 @@ final class PlacementHistory {
         return placements.isEmpty() ? Instant.EPOCH : current().since();
     }
 
-    boolean isEmpty() {
-        return placements.isEmpty();
-    }
+
 
     /**
      * Moves the roster to another member, and returns the previous placement; null if there was none, or it was the same member

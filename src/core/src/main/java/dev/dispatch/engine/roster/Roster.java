@@ -69,7 +69,7 @@ public abstract class Roster {
             boolean incomplete,
             boolean overflowed,
             List<WorkerSnapshot> workers,
-            List<Receipt> receipts) {
+            List<OutboxReceipt> receipts) {
         static final UnsavedChanges NONE = new UnsavedChanges(0, 0, 0, false, false, List.of());
 
         public UnsavedChanges(
@@ -116,7 +116,7 @@ public abstract class Roster {
      * of their ends.
      */
     public void restore(WorkerSnapshot worker) {
-        if (worker.lives()) {
+        if (worker.isAlive()) {
             workers.add(worker, epoch());
         } else {
             addTombstone(worker);
@@ -197,13 +197,15 @@ public abstract class Roster {
         return slot == NameIndex.ABSENT ? null : snapshot(slot);
     }
 
-    public WorkerLookup lookUp(String name) {
+    public WorkerLookupResult lookUp(String name) {
         WorkerSnapshot worker = find(name);
         if (worker != null) {
-            return new WorkerLookup(worker, null, placements.of(worker));
+            return new WorkerLookupResult(worker, null, placements.of(worker));
         }
         Tombstone tombstone = tombstones.find(name);
-        return tombstone == null ? WorkerLookup.UNKNOWN : new WorkerLookup(null, tombstone, placements.of(tombstone));
+        return tombstone == null
+                ? WorkerLookupResult.UNKNOWN
+                : new WorkerLookupResult(null, tombstone, placements.of(tombstone));
     }
 
     /** Estimates the heap for the tombstones and the processed commands. */

@@ -35,7 +35,7 @@ public record WorkerSnapshot(
         this(name, state, enlistedAt, turns, nextTurnAt, 0, enlistedAt, endedAt, cause);
     }
 
-    public boolean lives() {
+    public boolean isAlive() {
         return endedAt == 0;
     }
 

@@ -5,9 +5,9 @@ import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog.Summary;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.SaveLog.Summary;
 import dev.dispatch.engine.save.RosterRequests.Answers;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.engine.sql.StoreException;
@@ -43,7 +43,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
     private final OutageDetector outages;
-    private final Countdown nextReview;
+    private final IntervalTimer nextReview;
     private final RosterRequests requests;
     private final OwnedRosters owned;
     private final MarkComparison comparison;
@@ -73,7 +73,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
         super(table, status, failures, clock, nanoTime);
         outages = new OutageDetector(acknowledge, nanoTime);
         status.setOutageDetector(outages);
-        nextReview = new Countdown(nanoTime);
+        nextReview = new IntervalTimer(nanoTime);
         requests = new RosterRequests(rosters, () -> instances().gate().permit(), outages, failures, nanoTime);
         owned = new OwnedRosters(rosters, requests, status, nanoTime);
         comparison = new MarkComparison(table, requests, nextReview, nanoTime);
@@ -92,12 +92,12 @@ public final class CommitLoop extends StoreLoop implements Committer {
     }
 
     /** Sets what applies the rows of the outbox. */
-    public void relay(Relay relay) {
+    public void setRelay(Relay relay) {
         this.relay = relay;
     }
 
     /** Requests a review, because rosters may have moved, or the permit has changed. Any thread may call it. */
-    public void noticeChange() {
+    public void requestReview() {
         hasClusterChanged.set(true);
         wakeUp();
     }
@@ -135,7 +135,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
      */
     public void awaitLoaded() {
         long start = nanoTime.getAsLong();
-        noticeChange();
+        requestReview();
         while (loadedAsOf - start < 0
                 && !rosters.own().isEmpty()
                 && !isStopping()

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.save;
 
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.RejectedWorker;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.sql.StoreException;
 import java.util.Comparator;
 import java.util.List;
@@ -29,7 +29,7 @@ public interface FencedTable extends StoreTable {
     record StaleMark() implements Outcome {}
 
     /** The database refuses these rows. */
-    record Rejected(Map<RosterId, List<Rejection>> rows) implements Outcome {}
+    record Rejected(Map<RosterId, List<RejectedWorker>> rows) implements Outcome {}
 
     @Override
     default boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
@@ -39,7 +39,7 @@ public interface FencedTable extends StoreTable {
         Comparator<WorkerSnapshot> byAge = Comparator.<WorkerSnapshot>comparingLong(
                         worker -> WorkerEntry.of(worker).version())
                 .thenComparingInt(WorkerSnapshot::turns);
-        return old.lives() && (!next.lives() || byAge.compare(next, old) >= 0);
+        return old.isAlive() && (!next.isAlive() || byAge.compare(next, old) >= 0);
     }
 
     /** The committed mark of each of these rosters; {@link Mark#NONE} if the store has none. */
@@ -57,5 +57,5 @@ public interface FencedTable extends StoreTable {
      * @param epoch the epoch that the member list must have at the commit; 0 if there is no list
      * @param now the time of the end for living rows whose worker is missing in a full checkpoint
      */
-    Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now);
+    Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now);
 }

@@ -2,10 +2,10 @@ package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.RejectedWorker;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -42,7 +42,7 @@ final class GroupCommit {
      * @return false if the gate or the store has refused the save; the rosters must be compared then
      */
     boolean save(Collection<RosterId> ids, Permit permit) {
-        Map<RosterId, Checkpoint> checkpoints = takeCheckpoints(ids, Map.of());
+        Map<RosterId, RosterCheckpoint> checkpoints = takeCheckpoints(ids, Map.of());
         while (!checkpoints.isEmpty()) {
             // If an instance was lost meanwhile, Hazelcast may have returned checkpoints that no backup has
             Permit present = loop.instances().gate().permit();
@@ -78,12 +78,12 @@ final class GroupCommit {
         hasFailed = false;
     }
 
-    private Map<RosterId, Checkpoint> takeCheckpoints(
-            Collection<RosterId> ids, Map<RosterId, List<Rejection>> rejected) {
+    private Map<RosterId, RosterCheckpoint> takeCheckpoints(
+            Collection<RosterId> ids, Map<RosterId, List<RejectedWorker>> rejected) {
         return requests.submit(ids, id -> new SaveCommand.TakeCheckpoint(rejected.getOrDefault(id, List.of())));
     }
 
-    private void committed(Map<RosterId, Checkpoint> checkpoints, long epoch) {
+    private void committed(Map<RosterId, RosterCheckpoint> checkpoints, long epoch) {
         checkpoints.forEach((id, saved) -> {
             // Tells the roster that it is saved. If this command gets lost, the store refuses the next save, and the
             // roster is compared
@@ -101,8 +101,9 @@ final class GroupCommit {
         }
     }
 
-    private void logRejected(RosterId id, Checkpoint checkpoint, List<Rejection> rows) {
-        Map<String, String> reasons = rows.stream().collect(Collectors.toMap(Rejection::name, Rejection::reason));
+    private void logRejected(RosterId id, RosterCheckpoint checkpoint, List<RejectedWorker> rows) {
+        Map<String, String> reasons =
+                rows.stream().collect(Collectors.toMap(RejectedWorker::name, RejectedWorker::reason));
         for (WorkerSnapshot worker : checkpoint.workers()) {
             String reason = reasons.get(worker.name());
             if (reason != null && logged.size() < MAX_LOGGED && logged.add(new Name(id, worker.name()))) {

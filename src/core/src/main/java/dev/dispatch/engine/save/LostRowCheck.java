@@ -65,7 +65,7 @@ final class LostRowCheck {
                     .map(row -> table.replaces(row, saved) && !table.replaces(saved, row))
                     .orElse(true);
             // The row of a worker that ended long ago proves nothing: it may be deleted at any time
-            boolean isExpired = !saved.lives() && clock.millis() - saved.endedAt() > StoreTable.ENDS_MILLIS;
+            boolean isExpired = !saved.isAlive() && clock.millis() - saved.endedAt() > StoreTable.ENDS_MILLIS;
             isLost = isMissing && !isExpired;
             latest = isMissing || isExpired ? null : latest;
         } else if (!loaded.isEmpty() && (latest == null || !loaded.contains(latest.roster()))) {

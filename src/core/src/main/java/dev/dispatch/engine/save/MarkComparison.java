@@ -1,10 +1,10 @@
 package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.registry.protocol.SaveCommand;
-import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog.Comparison;
-import dev.dispatch.engine.roster.SaveLog.Summary;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.SaveLog.Comparison;
+import dev.dispatch.engine.roster.application.SaveLog.Summary;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -25,14 +25,14 @@ final class MarkComparison {
 
     private final FencedTable table;
     private final RosterRequests requests;
-    private final Countdown nextReview;
-    private final Countdown nextComparison;
+    private final IntervalTimer nextReview;
+    private final IntervalTimer nextComparison;
 
-    MarkComparison(FencedTable table, RosterRequests requests, Countdown nextReview, LongSupplier nanoTime) {
+    MarkComparison(FencedTable table, RosterRequests requests, IntervalTimer nextReview, LongSupplier nanoTime) {
         this.table = table;
         this.requests = requests;
         this.nextReview = nextReview;
-        this.nextComparison = new Countdown(nanoTime);
+        this.nextComparison = new IntervalTimer(nanoTime);
     }
 
     /** Makes the loop compare its rosters after this time at the latest. */

@@ -2,7 +2,7 @@ package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog.Summary;
+import dev.dispatch.engine.roster.application.SaveLog.Summary;
 import dev.dispatch.engine.save.RosterRequests.Answers;
 import java.util.HashMap;
 import java.util.Map;

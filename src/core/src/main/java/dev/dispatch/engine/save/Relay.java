@@ -1,7 +1,7 @@
 package dev.dispatch.engine.save;
 
-import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.Mark;
 import java.util.Map;
 
 /**

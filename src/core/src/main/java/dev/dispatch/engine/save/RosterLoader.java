@@ -3,7 +3,7 @@ package dev.dispatch.engine.save;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package dev.dispatch.engine.save;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog;
+import dev.dispatch.engine.roster.application.SaveLog;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.dispatch.engine.save;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog.Summary;
+import dev.dispatch.engine.roster.application.SaveLog.Summary;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -103,6 +103,6 @@ final class ShutdownSave {
      * includes a roster that has just moved away, because its new owner may have finished its own last save before the move.
      */
     private SaveCommand<Summary> summaryCommand(RosterId id) {
-        return owned.wasOwnedRecently(id) ? new SaveCommand.ListRest() : new SaveCommand.Summarize();
+        return owned.wasOwnedRecently(id) ? new SaveCommand.QueueDeferredChanges() : new SaveCommand.Summarize();
     }
 }

@@ -201,7 +201,7 @@ public abstract class StoreLoop {
     static void logRejection(StoreTable table, StoreTable.Row row, String reason) {
         String who = row.worker().name()
                 + (row.roster().kind().isEmpty() ? "" : " of " + row.roster().kind());
-        String loss = row.worker().lives() ? "is lost" : "may live again";
+        String loss = row.worker().isAlive() ? "is lost" : "may live again";
         log.warn(
                 Terms.of("{} rejects {}, which {} when all instances stop: {}"),
                 table.database().place,

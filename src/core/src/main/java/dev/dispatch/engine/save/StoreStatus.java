@@ -2,7 +2,7 @@ package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.SaveLog;
+import dev.dispatch.engine.roster.application.SaveLog;
 import dev.dispatch.engine.settings.Terms;
 import java.time.Duration;
 import java.util.HashMap;

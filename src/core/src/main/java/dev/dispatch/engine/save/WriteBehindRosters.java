@@ -215,7 +215,7 @@ final class WriteBehindRosters {
         copies.forEach((id, copy) -> {
             if (copy.overflowed()) {
                 Map<String, Long> living = copy.workers().stream()
-                        .filter(WorkerSnapshot::lives)
+                        .filter(WorkerSnapshot::isAlive)
                         .collect(Collectors.toMap(WorkerSnapshot::name, WorkerSnapshot::enlistedAt, Math::max));
                 rejected.keySet().removeIf(name -> name.roster().equals(id) && !living.containsKey(name.worker()));
                 table.endMissing(id, living, copiedAt);
@@ -255,7 +255,7 @@ final class WriteBehindRosters {
         WorkerSnapshot worker = row.worker();
         Name name = new Name(row.roster(), worker.name());
 
-        boolean isKept = worker.lives() || rejected.size() < MAX_REJECTED_ENDS;
+        boolean isKept = worker.isAlive() || rejected.size() < MAX_REJECTED_ENDS;
         if ((isKept ? rejected.put(name, worker) : rejected.remove(name)) == null) {
             StoreLoop.logRejection(table, row, reason);
         }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.schedule;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.schedule;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.schedule;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 
 /** One turn after the enlistment, and one after each update. */
 public final class Once extends Timing {

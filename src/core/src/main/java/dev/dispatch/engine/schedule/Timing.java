@@ -1,8 +1,8 @@
 package dev.dispatch.engine.schedule;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -54,7 +54,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     }
 
     /** Whether a deadline was set while the worker had this schedule. */
-    public final boolean hasGiven(Deadline deadline) {
+    public final boolean isScheduleOf(Deadline deadline) {
         return deadline.schedule() == fingerprint;
     }
 
@@ -68,7 +68,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      */
     public final Deadline afterTurn(Deadline taken, long now) {
         long next = next(taken.at(), now);
-        boolean isExtra = hasGiven(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
+        boolean isExtra = isScheduleOf(taken) && taken.at() < taken.plannedAt() && taken.plannedAt() != Roster.NEVER;
         return Deadline.planned(isExtra && next != Roster.NEVER ? taken.plannedAt() : next, fingerprint);
     }
 
@@ -88,7 +88,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
 
     /** Keeps the deadline if the schedule is the same. Also keeps a turn that is due because a caller or a turn has asked for it. */
     public Deadline afterUpdate(Deadline before, long lastDueAt, long now) {
-        if (hasGiven(before)) {
+        if (isScheduleOf(before)) {
             return before;
         }
         long planned = nextAfterUpdate(before.at(), lastDueAt, now);
@@ -101,7 +101,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
      * deadline that a turn has chosen. The new schedule then applies after that turn.
      */
     public Deadline afterDeploy(Deadline before, long lastDueAt, long now, double spread) {
-        if (hasGiven(before)) {
+        if (isScheduleOf(before)) {
             return before;
         }
         long dueAt = before.at();

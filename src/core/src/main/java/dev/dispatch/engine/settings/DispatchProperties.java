@@ -43,7 +43,7 @@ public record DispatchProperties(
         bindAddress = Objects.requireNonNullElse(bindAddress, choosesAddress ? "0.0.0.0" : "127.0.0.1");
         bindAddress = bindAddress.equals("localhost") ? "127.0.0.1" : bindAddress;
         password = unlessEmpty(password);
-        Limits limits = new Limits();
+        SettingsValidator limits = new SettingsValidator();
         limits.require(
                 instanceName == null || instanceName.length() <= 64,
                 nameSetting,
@@ -58,7 +58,7 @@ public record DispatchProperties(
         limits.readable("cluster.name", cluster.name());
         limits.require(!cluster.members().isEmpty(), "cluster.members", cluster.members(), "must not be empty");
         cluster.members().forEach(member -> limits.notBlank("cluster.members", member));
-        limits.range("cluster.port", cluster.port(), 1, Limits.MAX_PORT);
+        limits.range("cluster.port", cluster.port(), 1, SettingsValidator.MAX_PORT);
         limits.range("cluster.backups", cluster.backups(), 0, 6);
         limits.range(minimumSetting, cluster.minimumInstances(), 1, 1_000);
         limits.range(

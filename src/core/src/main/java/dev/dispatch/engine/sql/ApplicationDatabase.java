@@ -89,7 +89,7 @@ public final class ApplicationDatabase {
                 }
             }
         };
-        this.connections = own.isPresent() ? new Connections(source, null, own.get()::expiry) : source;
+        this.connections = own.isPresent() ? new ConnectionPool(source, null, own.get()::expiry) : source;
     }
 
     /** Returns the access to these tables. Does not connect. */

@@ -56,14 +56,14 @@ public class Database {
 
     /** Returns a view of this database that keeps no connection open between its calls. */
     public Database withoutIdleConnections() {
-        return dataSource instanceof Connections own
+        return dataSource instanceof ConnectionPool own
                 ? new Database(Objects.requireNonNull(own.getTargetDataSource()), dialect, place, names, timeout)
                 : this;
     }
 
     /** Whether the connections come from the pool of the application. */
     public boolean borrowsConnections() {
-        return !(dataSource instanceof Connections);
+        return !(dataSource instanceof ConnectionPool);
     }
 
     /** May connect, if no connection has been made yet. */
@@ -97,9 +97,9 @@ public class Database {
      * Runs a transaction with the short timeouts of a save. Commits if {@code commits} accepts the result, and rolls back
      * otherwise. The statements must flush the pipeline.
      */
-    public <T> T writeIf(Function<Pipeline, T> statements, Predicate<T> commits) {
+    public <T> T writeIf(Function<StatementPipeline, T> statements, Predicate<T> commits) {
         Function<JdbcTemplate, T> transaction = jdbc -> {
-            Pipeline pipeline = new Pipeline(dialect(), jdbc);
+            StatementPipeline pipeline = new StatementPipeline(dialect(), jdbc);
             dialect().beginSave(pipeline);
             return statements.apply(pipeline);
         };
@@ -140,7 +140,7 @@ public class Database {
         try (Connection connection = dataSource.getConnection();
                 ConnectionSettings settings = new ConnectionSettings(connection, timeout)) {
             settings.apply();
-            JdbcTemplate jdbc = new StoreTemplate(connection, sql -> names.qualify(dialect(), sql));
+            JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql));
             if (!names.isLocated()) {
                 names.locate(this, jdbc);
             }
@@ -159,7 +159,7 @@ public class Database {
     private RuntimeException translate(Exception failure) {
         SQLException cause = sqlCause(failure);
         if (cause != null) {
-            if (!dialect().rejectsRow(cause) && dataSource instanceof Connections own) {
+            if (!dialect().rejectsRow(cause) && dataSource instanceof ConnectionPool own) {
                 // A connection can look alive and be useless, such as one to a server that has become a standby
                 own.evict();
             }
@@ -184,7 +184,7 @@ public class Database {
      * row, for which {@link #translate} keeps the connections.
      */
     public void reconnectAfter(StoreException failure) {
-        if (failure.getCause() instanceof SQLException && dataSource instanceof Connections own) {
+        if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
             own.evict();
         }
     }
@@ -207,16 +207,16 @@ public class Database {
         }
     }
 
-    /** See {@link Connections#maintain}. Does nothing if the connections are borrowed from the application. */
+    /** See {@link ConnectionPool#maintain}. Does nothing if the connections are borrowed from the application. */
     public void maintainConnections(BooleanSupplier mayCreateFile, Runnable onFileReplaced) {
-        if (dataSource instanceof Connections own) {
+        if (dataSource instanceof ConnectionPool own) {
             own.maintain(mayCreateFile, onFileReplaced);
         }
     }
 
     /** Closes the store's own connections. A pool of the application stays open. */
     public void disconnect() {
-        if (dataSource instanceof Connections own) {
+        if (dataSource instanceof ConnectionPool own) {
             own.close();
         }
     }

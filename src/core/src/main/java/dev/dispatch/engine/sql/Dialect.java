@@ -57,7 +57,7 @@ public abstract class Dialect {
      * Begins a save, with {@link #SAVE_IDLE_TIMEOUT} and {@link #SAVE_LOCK_TIMEOUT}. SQLite and H2 cannot end an idle transaction, and take
      * the lock timeout from the connection.
      */
-    void beginSave(Pipeline pipeline) {
+    void beginSave(StatementPipeline pipeline) {
         beginWrite(pipeline.jdbc(), SAVE_IDLE_TIMEOUT);
     }
 
@@ -88,7 +88,7 @@ public abstract class Dialect {
      * @param select a query whose only parameter is the key
      */
     public abstract void selectForShare(
-            Pipeline pipeline, String table, String select, String key, LongConsumer result);
+            StatementPipeline pipeline, String table, String select, String key, LongConsumer result);
 
     /** If a save has failed because a frozen instance holds locks on this table, ends the session of that instance. */
     public void endStalledSaves(Database store, String table, SQLException failure) {}
@@ -160,7 +160,7 @@ public abstract class Dialect {
     public abstract String delete(Upsert table, String condition, int rows);
 
     /** Inserts or replaces rows. Their keys must be distinct. */
-    public abstract void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows);
+    public abstract void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows);
 
     /**
      * The type of a column with the time of the insertion, for the history of scripts. Empty if DDL is not transactional: such a database

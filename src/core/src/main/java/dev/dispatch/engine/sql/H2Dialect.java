@@ -21,7 +21,8 @@ final class H2Dialect extends Dialect {
 
     /** H2 has no shared locks on rows. */
     @Override
-    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+    public void selectForShare(
+            StatementPipeline pipeline, String table, String select, String key, LongConsumer result) {
         pipeline.add(select + " FOR UPDATE", List.of(key), result);
     }
 
@@ -74,7 +75,7 @@ final class H2Dialect extends Dialect {
     }
 
     @Override
-    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "VARCHAR_CASESENSITIVE", "BIGINT");
         batch(pipeline.jdbc(), table.cached(this, types, () -> merge(table, types)), rows);
     }

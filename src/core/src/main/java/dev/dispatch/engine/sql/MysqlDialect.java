@@ -44,7 +44,7 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    void beginSave(Pipeline pipeline) {
+    void beginSave(StatementPipeline pipeline) {
         long lockWait = SAVE_LOCK_TIMEOUT.toSeconds();
         begin(
                 pipeline.jdbc(),
@@ -70,7 +70,8 @@ public class MysqlDialect extends Dialect {
     }
 
     @Override
-    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+    public void selectForShare(
+            StatementPipeline pipeline, String table, String select, String key, LongConsumer result) {
         pipeline.add(select + " LOCK IN SHARE MODE", List.of(key), result);
     }
 
@@ -110,7 +111,7 @@ public class MysqlDialect extends Dialect {
 
     /** Uses statements with many rows, because the drivers may send a batch row by row. */
     @Override
-    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         JdbcTemplate jdbc = pipeline.jdbc();
         String start = "INSERT INTO " + table.table() + " (" + table.columns() + ") VALUES ";
         String end = table.cached(this, List.of(), () -> onDuplicateKey(table.assignments()));

@@ -34,7 +34,7 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     @Override
-    void beginSave(Pipeline pipeline) {
+    void beginSave(StatementPipeline pipeline) {
         pipeline.add(BEGIN);
         pipeline.add(SET_IDLE_TIMEOUT + SAVE_IDLE_TIMEOUT.toMillis());
         pipeline.add("SET LOCAL lock_timeout = " + SAVE_LOCK_TIMEOUT.toMillis());
@@ -47,7 +47,8 @@ public final class PostgresqlDialect extends Dialect {
 
     /** Locks the table. A lock by {@code FOR SHARE} overtakes a waiting update, so overlapping readers would starve that update. */
     @Override
-    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+    public void selectForShare(
+            StatementPipeline pipeline, String table, String select, String key, LongConsumer result) {
         pipeline.add("LOCK TABLE " + table + " IN SHARE MODE");
         pipeline.add(PostgresqlStatements.onPrimary(select), List.of(key), result);
     }
@@ -102,7 +103,7 @@ public final class PostgresqlDialect extends Dialect {
 
     /** Uses one statement with an array for each column, which is faster than a batch. */
     @Override
-    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         List<String> types = types(table, rows, "text", "int8");
         String sql = table.cached(
                 this, types, () -> table.onConflict("SELECT * FROM unnest", Upsert.join(types, "?::%s[]", ", ")));
@@ -110,14 +111,14 @@ public final class PostgresqlDialect extends Dialect {
     }
 
     /** An array for each column. */
-    public static List<Pipeline.ArrayValue> arrays(List<String> types, List<@Nullable Object[]> rows) {
-        List<Pipeline.ArrayValue> arrays = new ArrayList<>();
+    public static List<StatementPipeline.ArrayValue> arrays(List<String> types, List<@Nullable Object[]> rows) {
+        List<StatementPipeline.ArrayValue> arrays = new ArrayList<>();
         for (int column = 0; column < types.size(); column++) {
             List<@Nullable Object> values = new ArrayList<>(rows.size());
             for (@Nullable Object[] row : rows) {
                 values.add(row[column]);
             }
-            arrays.add(new Pipeline.ArrayValue(types.get(column), values));
+            arrays.add(new StatementPipeline.ArrayValue(types.get(column), values));
         }
         return arrays;
     }

@@ -28,7 +28,7 @@ final class PostgresqlStatements {
         return sql.startsWith("SELECT ") ? ON_PRIMARY + sql : sql;
     }
 
-    /** Whether the best plan depends on the size of a table. That of an insert, or of the {@link Pipeline} that begins a save, does not. */
+    /** Whether the best plan depends on the size of a table. That of an insert, or of the {@link StatementPipeline} that begins a save, does not. */
     static boolean needsFreshPlan(String sql) {
         return !sql.startsWith("INSERT ") && !sql.startsWith("BEGIN ");
     }

@@ -31,7 +31,8 @@ final class SqliteDialect extends Dialect {
 
     /** A transaction that writes has locked the whole file. */
     @Override
-    public void selectForShare(Pipeline pipeline, String table, String select, String key, LongConsumer result) {
+    public void selectForShare(
+            StatementPipeline pipeline, String table, String select, String key, LongConsumer result) {
         pipeline.add(select, List.of(key), result);
     }
 
@@ -82,7 +83,7 @@ final class SqliteDialect extends Dialect {
     }
 
     @Override
-    public void upsert(Pipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+    public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
         batch(
                 pipeline.jdbc(),
                 table.cached(this, List.of(), () -> table.onConflict("VALUES", table.parameters())),

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.history.History;
-import dev.dispatch.engine.roster.ManualRuns;
+import dev.dispatch.engine.roster.application.ManualRuns;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 
 /** How many workers to read or write at once. The number falls as larger states are seen, to bound the memory. Not thread-safe. */
 final class BatchSize {

@@ -226,7 +226,7 @@ public class InstanceTable {
     private <T> T query(Function<JdbcTemplate, T> statements) {
         try {
             if (!hasTables) {
-                schema.migrate();
+                schema.createMissingTables();
                 hasTables = true;
             }
             return database.query(statements);

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.MysqlDialect;
-import dev.dispatch.engine.sql.Pipeline;
 import dev.dispatch.engine.sql.PostgresqlDialect;
+import dev.dispatch.engine.sql.StatementPipeline;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -71,7 +71,7 @@ final class MarkTable {
      * @param moves in the order of the primary key, which keeps two instances from a deadlock
      * @param moved is told how many marks each statement has moved
      */
-    static void move(Dialect dialect, Pipeline pipeline, List<Move> moves, LongConsumer moved) {
+    static void move(Dialect dialect, StatementPipeline pipeline, List<Move> moves, LongConsumer moved) {
         if (dialect == Dialect.POSTGRESQL) {
             List<String> types = List.of("text", "int8", "int8", "int8", "int8", "int8");
             pipeline.add(
@@ -89,7 +89,7 @@ final class MarkTable {
     }
 
     /** For an embedded database, which has no round trips. */
-    private static void moveOne(Pipeline pipeline, Move move, LongConsumer moved) {
+    private static void moveOne(StatementPipeline pipeline, Move move, LongConsumer moved) {
         Mark from = move.from();
         Mark to = move.to();
         if (from.equals(Mark.NONE)) {
@@ -106,7 +106,7 @@ final class MarkTable {
     }
 
     /** For MySQL, whose drivers may send a batch row by row. */
-    private static void moveKind(Pipeline pipeline, String kind, List<Move> moves, LongConsumer moved) {
+    private static void moveKind(StatementPipeline pipeline, String kind, List<Move> moves, LongConsumer moved) {
         List<Move> inserted = new ArrayList<>();
         List<Move> updated = new ArrayList<>();
         for (Move move : moves) {
@@ -143,7 +143,7 @@ final class MarkTable {
         }
     }
 
-    private static void updateKind(Pipeline pipeline, String kind, List<Move> moves, LongConsumer moved) {
+    private static void updateKind(StatementPipeline pipeline, String kind, List<Move> moves, LongConsumer moved) {
         String byRoster = "CASE roster " + repeat("WHEN ? THEN ?", " ", moves) + " END";
         String expected = repeat("roster = ? AND changes = ? AND hash = ?", " OR ", moves);
         List<Object> values = new ArrayList<>();

@@ -3,7 +3,7 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StoreLocation;
 import dev.dispatch.engine.sql.ApplicationDatabase;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.TableNames;
@@ -30,12 +30,12 @@ record StoreConnections(Database saves, Database heartbeats, Database lookups) {
         String place = location.toString();
         if (location.file() != null) {
             // All share one pool, because all connections must be reopened together if somebody replaces the file
-            Database file = new Database(Connections.to(location, settings, true), Dialect.SQLITE, place, names);
+            Database file = new Database(ConnectionPool.to(location, settings, true), Dialect.SQLITE, place, names);
             return new StoreConnections(file, file, file);
         }
         return of(
-                new Database(Connections.to(location, settings), Dialect.POSTGRESQL, place, names),
-                new Database(Connections.to(location, settings), Dialect.POSTGRESQL, place, names));
+                new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names),
+                new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names));
     }
 
     private static StoreConnections of(Database saves, Database heartbeats) {

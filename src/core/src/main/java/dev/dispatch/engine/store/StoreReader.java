@@ -52,7 +52,7 @@ public final class StoreReader {
         return matchesNoName(name)
                 ? Optional.empty()
                 : lookUp(() -> queries.find(new RosterId(kind, roster), name))
-                        .filter(worker -> !worker.lives() && worker.endedAt() >= since);
+                        .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
     }
 
     /**

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.roster.Holds;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.TurnHolds;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
@@ -67,7 +67,7 @@ enum WorkerColumn {
 
     // The beginning and the end
     ENLISTED_AT(row -> row.worker.enlistedAt()),
-    ENDED_AT(row -> row.worker.lives() ? null : row.worker.endedAt()),
+    ENDED_AT(row -> row.worker.isAlive() ? null : row.worker.endedAt()),
     FINISHED(row -> row.worker.cause() == null ? null : flag(row.worker.cause() == Tombstone.Cause.FALLEN));
 
     static final String TABLE = "dispatch_workers";
@@ -117,7 +117,7 @@ enum WorkerColumn {
                 VERSION.getLong(row),
                 LAST_TURN_AT.getLongOr(row, WorkerEntry.NO_TURN),
                 TOOK_MILLIS.getInt(row),
-                Holds.NONE,
+                TurnHolds.NONE,
                 attempts.runs(),
                 PAUSED.getFlag(row),
                 0,

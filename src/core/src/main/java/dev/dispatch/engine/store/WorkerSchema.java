@@ -4,7 +4,7 @@ import static dev.dispatch.engine.store.WorkerColumn.TABLE;
 
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.Schema;
+import dev.dispatch.engine.sql.SchemaMigrations;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.TableNames;
 import java.sql.ResultSet;
@@ -78,7 +78,7 @@ final class WorkerSchema {
     }
 
     /** Upgrades the store if it lacks a table. Otherwise it does not touch {@code dispatch_workers}, so a lock there delays no heartbeat. */
-    void migrate() {
+    void createMissingTables() {
         if (!database.query(this::tables).containsAll(TABLES)) {
             upgradeFrom(version());
         }
@@ -171,8 +171,8 @@ final class WorkerSchema {
                 .toList();
     }
 
-    private Schema schema() {
-        return new Schema(
+    private SchemaMigrations schema() {
+        return new SchemaMigrations(
                 "workers", HISTORY, scripts().stream().map(Script::name).toList());
     }
 }

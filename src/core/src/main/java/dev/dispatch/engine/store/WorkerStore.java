@@ -3,13 +3,13 @@ package dev.dispatch.engine.store;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxTable;
+import dev.dispatch.engine.registry.DurableCallClient;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.StoredCalls;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.save.CommitLoop;
@@ -45,13 +45,13 @@ public final class WorkerStore {
     private final StoreConnections connections;
     private final InstanceTable instances;
     private final StoreReader reader;
-    private final @Nullable Outbox outbox;
+    private final @Nullable OutboxInserter outbox;
     private @Nullable Acknowledgments acknowledgments;
 
     WorkerStore(
             StoreConnections connections,
             WorkerTable table,
-            @Nullable Outbox outbox,
+            @Nullable OutboxInserter outbox,
             DispatchProperties.Store settings,
             StoreStatus status,
             ErrorHandler failures) {
@@ -82,12 +82,12 @@ public final class WorkerStore {
         String cluster = properties.cluster().name();
         DispatchProperties.Store settings = properties.store();
         StoreConnections connections;
-        Outbox outbox = null;
+        OutboxInserter outbox = null;
         if (application != null) {
             DataSource bean = DataSourceBeans.choose(application, settings);
             DataSourceBeans.awaitMigrations(application);
             connections = StoreConnections.to(bean, WorkerSchema.names(cluster));
-            outbox = new Outbox(connections.saves(), bean);
+            outbox = new OutboxInserter(connections.saves(), bean);
         } else {
             connections = StoreConnections.to(
                     StoreLocation.of(properties).orElseThrow(), settings, WorkerSchema.names(cluster));
@@ -106,7 +106,7 @@ public final class WorkerStore {
     }
 
     /** Does not connect until it is used. */
-    public InstanceTable instances() {
+    public InstanceTable instanceTable() {
         return instances;
     }
 
@@ -137,7 +137,7 @@ public final class WorkerStore {
     }
 
     /** The states of up to 20 living workers of a kind; none if the database does not answer. Must be called before {@link #start}. */
-    public List<byte[]> sample(String kind) {
+    public List<byte[]> sampleStates(String kind) {
         try {
             return status.failure() == null ? new WorkerQueries(connections.saves()).sample(kind) : List.of();
         } catch (StoreException e) {
@@ -157,24 +157,24 @@ public final class WorkerStore {
         loop.start();
     }
 
-    public CommitLoop committer() {
+    public CommitLoop commitLoop() {
         return loop;
     }
 
     /** Returns an access to the rosters of a kind whose calls wait for this store. Requires {@link #connect}. */
-    public RosterAccess calls(String kind, RosterClient client) {
-        return new StoredCalls(kind, client, Objects.requireNonNull(acknowledgments));
+    public RosterAccess durableCalls(String kind, RosterClient client) {
+        return new DurableCallClient(kind, client, Objects.requireNonNull(acknowledgments));
     }
 
     /** Null unless the store is the database of the application. */
-    public @Nullable Outbox outbox() {
+    public @Nullable OutboxInserter outbox() {
         return outbox;
     }
 
     /** Begins to apply the rows of the outbox, if there is one. */
-    public void relay(Map<String, OutboxRelay.Kind> kinds) {
+    public void startRelay(Map<String, OutboxRelay.Kind> kinds) {
         if (outbox != null) {
-            loop.relay(new OutboxRelay(new OutboxTable(connections.saves()), kinds, InstantSource.system()));
+            loop.setRelay(new OutboxRelay(new OutboxTable(connections.saves()), kinds, InstantSource.system()));
         }
     }
 

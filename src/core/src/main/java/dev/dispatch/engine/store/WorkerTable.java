@@ -2,11 +2,11 @@ package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.WorkerColumn.TABLE;
 
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.sql.Database;
 import java.time.Duration;
@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table {@code dispatch_workers} as the save loop uses it. {@link WorkerColumn} lists its columns, {@link WorkerPages}
- * loads rosters, and {@link Commit} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
+ * The table {@code dispatch_workers} as the save loop uses it. {@link WorkerColumn} lists its columns, {@link WorkerRowLoader}
+ * loads rosters, and {@link SaveTransaction} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 class WorkerTable implements FencedTable {
     private static final Logger log = LoggerFactory.getLogger(WorkerTable.class);
@@ -32,8 +32,8 @@ class WorkerTable implements FencedTable {
     private final String cluster;
     private final WorkerSchema schema;
     private final WorkerQueries queries;
-    private final WorkerPages pages;
-    private final EmbeddedCommits embedded;
+    private final WorkerRowLoader pages;
+    private final EmbeddedDatabaseCommits embedded;
     private final EndedWorkerCleanup cleanup;
     private final QueryableStateMigration stateMigration;
     private final BatchSize batchSize = new BatchSize();
@@ -53,8 +53,8 @@ class WorkerTable implements FencedTable {
         this.cluster = cluster;
         this.schema = schema;
         this.queries = new WorkerQueries(database);
-        this.pages = new WorkerPages(database, batchSize);
-        this.embedded = new EmbeddedCommits(database);
+        this.pages = new WorkerRowLoader(database, batchSize);
+        this.embedded = new EmbeddedDatabaseCommits(database);
         this.cleanup = new EndedWorkerCleanup(database);
         this.stateMigration = new QueryableStateMigration(database);
     }
@@ -127,11 +127,11 @@ class WorkerTable implements FencedTable {
     }
 
     @Override
-    public Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+    public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
         Map<RosterId, Mark> isolated = isolatedMarks;
-        Commit commit = new Commit(database, cluster, epoch, now);
-        for (Map.Entry<RosterId, Checkpoint> roster : new TreeMap<>(checkpoints).entrySet()) {
-            Checkpoint checkpoint = roster.getValue();
+        SaveTransaction commit = new SaveTransaction(database, cluster, epoch, now);
+        for (Map.Entry<RosterId, RosterCheckpoint> roster : new TreeMap<>(checkpoints).entrySet()) {
+            RosterCheckpoint checkpoint = roster.getValue();
             if (isolated == null) {
                 commit.addMark(roster.getKey(), checkpoint);
             } else if (!checkpoint.from().equals(isolated.getOrDefault(roster.getKey(), Mark.NONE))) {

@@ -4,12 +4,12 @@ import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Results;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.TurnResult;
+import dev.dispatch.engine.roster.application.TurnResults;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.InlineTurn;
 import dev.dispatch.engine.turn.RetryBackoff;
@@ -95,7 +95,7 @@ public final class ManualRoster<S> implements RosterAccess {
         return () -> roster = copy;
     }
 
-    private Exchange.Answer exchange(int limit, List<Result> results) {
+    private Exchange.Answer exchange(int limit, List<TurnResult> results) {
         Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false);
         Exchange.Answer answer = roster.exchange(
                 new Exchange(
@@ -104,7 +104,7 @@ public final class ManualRoster<S> implements RosterAccess {
                         "",
                         request,
                         nextToken,
-                        Results.of(results),
+                        TurnResults.of(results),
                         new long[0],
                         0),
                 watcher);

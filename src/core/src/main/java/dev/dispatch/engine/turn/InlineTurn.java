@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.observation.Causes;
-import dev.dispatch.engine.roster.Result;
+import dev.dispatch.engine.observation.CauseChain;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.TurnResult;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.Set;
  *
  * @param thrown what the attempt has thrown, followed by its causes; empty if the attempt has succeeded
  */
-public record InlineTurn(Result result, List<Throwable> thrown) {
+public record InlineTurn(TurnResult result, List<Throwable> thrown) {
     /**
      * Runs one attempt of each worker, in order.
      *
@@ -26,7 +26,7 @@ public record InlineTurn(Result result, List<Throwable> thrown) {
         for (WorkerSnapshot worker : due) {
             RunningTurn<S> turn = new RunningTurn<>(kind, 0, worker, withdrawn, clock);
             if (turn.run(null)) {
-                Causes causes = turn.failedWith();
+                CauseChain causes = turn.failedWith();
                 ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));
             }
         }

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Meters;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.worker.Workers;
 import java.util.Objects;
@@ -22,7 +22,7 @@ public final class RetryBackoff {
     private RetryBackoff() {}
 
     /** The delay after this many failed attempts, before jitter. It doubles with each failure, up to {@code max-retry-after}. */
-    public static long pauseMillis(WorkerSettings settings, int failedAttempts) {
+    public static long delayMillis(WorkerSettings settings, int failedAttempts) {
         double pause = (double) settings.retryAfter().toMillis() * Math.pow(2, failedAttempts - 1.0);
         return (long) Math.min(pause, (double) settings.maxRetryAfter().toMillis());
     }
@@ -48,7 +48,7 @@ public final class RetryBackoff {
             WorkerKind<S> kind, WorkerSnapshot worker, @Nullable Decoded<S> state, Deadline deadline, long now) {
         WorkerEntry entry = WorkerEntry.of(worker);
         int counted = entry.failedAttempts() + 1 - entry.runs().retries();
-        long retry = now + jittered(pauseMillis(kind.settings(), Math.max(1, counted)), worker);
+        long retry = now + jittered(delayMillis(kind.settings(), Math.max(1, counted)), worker);
         try {
             return state == null
                     ? retry

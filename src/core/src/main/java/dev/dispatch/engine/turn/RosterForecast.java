@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.application.Exchange;
 
 /** What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not thread-safe. */
 final class RosterForecast {

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.TurnResult;
+import dev.dispatch.engine.roster.application.TurnResults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +27,7 @@ final class RosterLink {
     final OpenAttempts attempts = new OpenAttempts();
     final RosterForecast forecast = new RosterForecast();
 
-    private final List<Result> undelivered = new ArrayList<>();
+    private final List<TurnResult> undelivered = new ArrayList<>();
     private long deliverAt = Roster.NEVER;
     private boolean isOwn = true;
 
@@ -116,7 +116,7 @@ final class RosterLink {
     /** Buffers the result of a turn for an exchange; see {@link ExchangeRounds#piggybackMillis}. */
     void addResult(RunningTurn<?> turn, long now, long piggybackMillis) {
         attempts.remove(turn);
-        Result result = turn.result();
+        TurnResult result = turn.result();
         long untilNextFetch = hasDueTurns(now + piggybackMillis) ? nextTurnAt() - now : 0;
         long wait = Math.max(untilNextFetch, attempts.isEmpty() ? 0 : LINGER_MILLIS);
         long nextTurnOfWorker = Math.max(now, result.next().at());
@@ -164,7 +164,7 @@ final class RosterLink {
                 host,
                 isOwn ? request : null,
                 firstToken,
-                Results.of(undelivered),
+                TurnResults.of(undelivered),
                 attempts.tokens(),
                 epoch,
                 isStopping);

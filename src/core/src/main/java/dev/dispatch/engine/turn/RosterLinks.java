@@ -20,10 +20,10 @@ final class RosterLinks {
 
     private final Map<Integer, RosterLink> byKey = new HashMap<>();
     private final Rosters rosters;
-    private final RosterSweeper sweeper;
+    private final DeadlinePoller sweeper;
     private volatile boolean isOutdated = true;
 
-    RosterLinks(Rosters rosters, RosterSweeper sweeper) {
+    RosterLinks(Rosters rosters, DeadlinePoller sweeper) {
         this.rosters = rosters;
         this.sweeper = sweeper;
     }

@@ -1,14 +1,14 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.history.FailureGroup;
-import dev.dispatch.engine.observation.Causes;
+import dev.dispatch.engine.observation.CauseChain;
 import dev.dispatch.engine.pool.PoolTicket;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Result.Outcome;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.TurnResult;
+import dev.dispatch.engine.roster.application.TurnResult.Outcome;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import dev.dispatch.engine.schedule.At;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.engine.state.StateCodec.Decoded;
@@ -61,8 +61,8 @@ final class RunningTurn<S> implements Turn {
 
     private boolean wasAttempted;
     private long nanos;
-    private @Nullable Causes failedWith;
-    private volatile @Nullable Result result;
+    private @Nullable CauseChain failedWith;
+    private volatile @Nullable TurnResult result;
 
     /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. */
     RunningTurn(WorkerKind<S> kind, int rosterKey, WorkerSnapshot worker, Set<Long> withdrawn, InstantSource clock) {
@@ -94,7 +94,7 @@ final class RunningTurn<S> implements Turn {
 
     /** Calls the worker and sets the result. Returns why the attempt failed; null if it did not. */
     @Nullable
-    Causes callWorker(@Nullable String ownTraceId) {
+    CauseChain callWorker(@Nullable String ownTraceId) {
         wasAttempted = true;
         traceId = ownTraceId;
         Decoded<S> before = null;
@@ -118,13 +118,13 @@ final class RunningTurn<S> implements Turn {
             return null;
         } catch (Throwable failure) {
             long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline, clock.millis());
-            Causes causes = Causes.of(failure);
+            CauseChain causes = CauseChain.of(failure);
             end(causes.isOutOfMemory() ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), causes);
             return causes;
         }
     }
 
-    private void end(Outcome outcome, byte @Nullable [] state, Deadline next, @Nullable Causes causes) {
+    private void end(Outcome outcome, byte @Nullable [] state, Deadline next, @Nullable CauseChain causes) {
         String interruption = control.end();
         CurrentTurn.exit();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
@@ -132,7 +132,7 @@ final class RunningTurn<S> implements Turn {
         String failure = causes == null ? "" : Objects.requireNonNullElseGet(interruption, causes::message);
         long cause = causes == null ? 0 : FailureGroup.cause(causes.fingerprint(), failure, name());
         failedWith = causes;
-        result = new Result(
+        result = new TurnResult(
                 worker.name(),
                 attempt.token(),
                 attempt.turnKey(),
@@ -269,13 +269,13 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** The result of the attempt, which must have ended. */
-    Result result() {
+    TurnResult result() {
         return Objects.requireNonNull(result);
     }
 
     /** Why the attempt has failed; null if it has not. */
     @Nullable
-    Causes failedWith() {
+    CauseChain failedWith() {
         return failedWith;
     }
 

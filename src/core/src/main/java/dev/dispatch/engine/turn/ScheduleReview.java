@@ -2,10 +2,10 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.NewDeadline;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.NewDeadline;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Workers;
@@ -95,7 +95,7 @@ final class ScheduleReview<S> {
                     changes.add(new NewDeadline(worker.name(), entry.revision(), next));
                 }
                 findings.moved += next.at() == before.at() ? 0 : 1;
-                findings.kept += timing.hasGiven(next) ? 0 : 1;
+                findings.kept += timing.isScheduleOf(next) ? 0 : 1;
             } catch (RuntimeException e) {
                 log.debug("Could not review the schedule of {} ({})", worker.name(), kind.name(), e);
                 if (findings.failed++ == 0) {

@@ -6,8 +6,8 @@ import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.pool.PoolLimit;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.Committer;
-import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.engine.roster.application.Exchange;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ final class TurnLoop<S> {
         // Far from the tokens of other processes
         this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
         this.events = new EventLoop("workers-" + kind.name(), this::step, errors);
-        this.links = new RosterLinks(client.rosters(), new RosterSweeper(client.rosters(), clock, events, errors));
+        this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), clock, events, errors));
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
         this.executor = new TurnExecutor(kind, threads, poolLimit, rate, () -> {
@@ -200,7 +200,7 @@ final class TurnLoop<S> {
     /** Sends the buffered results to a roster, with a request for turns unless that is null. */
     private void send(RosterLink link, Exchange.@Nullable Request request, long now) {
         Instances instances = client.instances();
-        Placement here = new Placement(instances.self().id(), instances.self().city(), Instant.ofEpochMilli(now));
+        Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
         Exchange exchange = link.beginExchange(
                 here,
                 instances.process(),

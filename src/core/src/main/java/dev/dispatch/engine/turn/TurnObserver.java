@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.observation.Causes;
+import dev.dispatch.engine.observation.CauseChain;
 import dev.dispatch.engine.observation.FailureLog;
-import dev.dispatch.engine.observation.Traces;
+import dev.dispatch.engine.observation.TracePropagator;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.function.Supplier;
@@ -20,25 +20,25 @@ public final class TurnObserver {
     private final String kind;
     private final String spanName;
     private final Supplier<ObservationRegistry> registry;
-    private final Traces traces;
+    private final TracePropagator traces;
     private final FailureLog failures;
-    private final StackTraces stackTraces;
+    private final StackTraceCache stackTraces;
 
     /** The registry is looked up only in a turn, because its handlers may depend on the workers. */
-    public TurnObserver(String kind, Supplier<ObservationRegistry> registry, Traces traces) {
+    public TurnObserver(String kind, Supplier<ObservationRegistry> registry, TracePropagator traces) {
         this.kind = kind;
         this.spanName = "turn " + kind;
         this.registry = registry;
         this.traces = traces;
         this.failures = new FailureLog(kind, System::nanoTime);
-        this.stackTraces = new StackTraces(kind);
+        this.stackTraces = new StackTraceCache(kind);
     }
 
-    public StackTraces stackTraces() {
+    public StackTraceCache stackTraces() {
         return stackTraces;
     }
 
-    Traces traces() {
+    TracePropagator traces() {
         return traces;
     }
 
@@ -58,7 +58,7 @@ public final class TurnObserver {
             if (turn.wasAttempted() && !turn.hasResult()) {
                 throw e;
             }
-            Causes causes = Causes.of(e);
+            CauseChain causes = CauseChain.of(e);
             failures.log(turn.name(), "could not be observed, and counts all the same: " + causes.message(), causes);
             if (!turn.wasAttempted()) {
                 attempt(turn, Observation.NOOP);
@@ -90,7 +90,7 @@ public final class TurnObserver {
     }
 
     private void attempt(RunningTurn<?> turn, Observation observation) {
-        Causes causes = turn.callWorker(observation.isNoop() ? null : traces.sampledId());
+        CauseChain causes = turn.callWorker(observation.isNoop() ? null : traces.sampledId());
         observation.lowCardinalityKeyValue("outcome", causes == null ? "completed" : "failed");
         if (causes != null) {
             failures.log(turn.name(), "failed: " + turn.result().failure(), causes);

@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.observation.Traces;
-import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.observation.TracePropagator;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.StateCodec.Decoded;
@@ -28,7 +28,12 @@ public record WorkerKind<S>(
 
     /** Creates a kind without observations and traces. */
     public WorkerKind(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
-        this(name, worker, codec, settings, new TurnObserver(name, () -> ObservationRegistry.NOOP, Traces.NONE));
+        this(
+                name,
+                worker,
+                codec,
+                settings,
+                new TurnObserver(name, () -> ObservationRegistry.NOOP, TracePropagator.NONE));
     }
 
     /** The trace context of the calling thread, in which a new worker's first turn continues; null without a trace. */

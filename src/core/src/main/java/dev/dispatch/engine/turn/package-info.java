@@ -2,12 +2,12 @@
  * Takes the turns of an application's workers. To follow one turn, read {@link TurnLoop} and then {@link RunningTurn}.
  *
  * <ul>
- *   <li>{@link TurnRunner} starts and stops the loop of a {@link WorkerKind}.
+ *   <li>{@link TurnLoopLifecycle} starts and stops the loop of a {@link WorkerKind}.
  *   <li>{@link RosterLink} tracks the exchanges with one roster, and {@link ExchangeRounds} batches them.
  *   <li>{@link TurnExecutor} runs turns within the limits of threads, connection pools and rate.
  *   <li>{@link RetryBackoff} computes the delay of a retry.
  *   <li>{@link TurnObserver} and {@link KindMetrics} report turns to traces, logs and meters.
- *   <li>{@link ScheduleReview} and {@link SpellingCheck} deal with a deploy that changes a schedule or the names in a state.
+ *   <li>{@link ScheduleReview} and {@link NamingStrategyCheck} deal with a deploy that changes a schedule or the names in a state.
  * </ul>
  */
 @NullMarked

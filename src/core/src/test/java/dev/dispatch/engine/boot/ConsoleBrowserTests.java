@@ -72,7 +72,7 @@ class ConsoleBrowserTests {
             Instances others = other.getBean(WorkerEngine.class).instances();
             String first = "[data-name='" + engine.instances().self().id() + "'] ";
             String second = "[data-name='" + others.self().id() + "'] ";
-            browser.awaitText(second + "th", others.hostOf(others.self().city()));
+            browser.awaitText(second + "th", others.hostOf(others.self().name()));
             browser.awaitText(second + ".may-act", "Yes");
             browser.awaitText("#store", "No store");
 

@@ -3,7 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.roster.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Worker;

@@ -101,7 +101,7 @@ class InstancesApiTests {
         assertThat(Instant.parse(get().at("/instances/1/startedAt").stringValue()))
                 .isBetween(start, Instant.now());
         Instances own = first.getBean(WorkerEngine.class).instances();
-        assertThat(own.hostOf(other.self().city())).isEqualTo(other.host()).isEqualTo(host);
+        assertThat(own.hostOf(other.self().name())).isEqualTo(other.host()).isEqualTo(host);
         assertThat(own.hostOf("Atlantis")).isEqualTo("Atlantis");
     }
 

@@ -7,10 +7,10 @@ import static org.mockito.Mockito.mock;
 import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
 import dev.dispatch.engine.boot.KindDirectory.Description;
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.member.MemberConfig;
-import dev.dispatch.engine.membership.InstanceQuery;
+import dev.dispatch.engine.membership.PeerQuery;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -43,9 +43,8 @@ class KindDirectoryTests {
     private KindDirectory start(Description kind) {
         Config config = new Config().setProperty("hazelcast.logging.type", "none");
         config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, kind.name());
-        InstanceQuery.configure(config);
+        PeerQuery.configure(config);
         KindDirectory.configure(config);
-        return new KindDirectory(
-                factory.newHazelcastInstance(config), mock(InstanceGate.class, call -> permit), List.of(kind));
+        return new KindDirectory(factory.newHazelcastInstance(config), mock(Gate.class, call -> permit), List.of(kind));
     }
 }

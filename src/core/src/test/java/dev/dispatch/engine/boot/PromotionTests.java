@@ -14,8 +14,8 @@ import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.NameClaims;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.PermitSource;
-import dev.dispatch.engine.cluster.member.Directory;
 import dev.dispatch.engine.cluster.member.FakeDirectory;
+import dev.dispatch.engine.cluster.member.InstanceDirectory;
 import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.FreePorts;
@@ -60,7 +60,7 @@ class PromotionTests {
                             "dispatch.cluster.port=" + port)
                     .applyTo(context);
             context.register(EngineConfiguration.class);
-            context.registerBean(Directory.class, () -> rows);
+            context.registerBean(InstanceDirectory.class, () -> rows);
             context.registerBean(Meters.class, () -> Meters.NONE);
             context.registerBean(
                     LoggingSystem.class, () -> LoggingSystem.get(getClass().getClassLoader()));
@@ -120,7 +120,7 @@ class PromotionTests {
             assertThat(member().isLiteMember()).isFalse();
             assertThat(context.getBean(NameClaims.class).all())
                     .hasEntrySatisfying(
-                            instances().self().city(),
+                            instances().self().name(),
                             claim -> assertThat(claim.member()).isEqualTo(member().getUuid()));
         }
     }

@@ -159,7 +159,7 @@ class TestIsolationTests {
             mails(context).enlist("Bob", "");
 
             assertThat(storedNames()).containsExactly("Bob");
-            assertThat(application.getBean(WorkerEngine.class).instances().present())
+            assertThat(application.getBean(WorkerEngine.class).instances().memberIds())
                     .hasSize(1);
         }
     }

@@ -144,8 +144,8 @@ class WorkerSettingsTests {
         Duration century = Duration.ofDays(36_500);
         assertThat(settings.limit()).isEqualTo(1_000_000_000);
         assertThat(settings.timeout()).isEqualTo(century);
-        assertThat(RetryBackoff.pauseMillis(settings, 1)).isEqualTo(century.toMillis());
-        assertThat(RetryBackoff.pauseMillis(settings, Integer.MAX_VALUE)).isEqualTo(century.toMillis());
+        assertThat(RetryBackoff.delayMillis(settings, 1)).isEqualTo(century.toMillis());
+        assertThat(RetryBackoff.delayMillis(settings, Integer.MAX_VALUE)).isEqualTo(century.toMillis());
     }
 
     /** Starts with one variable or argument. */

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class GateTests {
 
-    private record Merges(AtomicInteger count, AtomicBoolean isRunning) implements InstanceGate.MergeProgress {
+    private record Merges(AtomicInteger count, AtomicBoolean isRunning) implements Gate.MergeProgress {
         @Override
         public int started() {
             return count.get();
@@ -23,7 +23,7 @@ class GateTests {
 
     private int dataMembers = 2;
     private Instance.State state = Instance.State.ACTIVE;
-    private final InstanceGate gate = new InstanceGate(2, () -> dataMembers, () -> state);
+    private final Gate gate = new Gate(2, () -> dataMembers, () -> state);
 
     @Test
     void shortageRefusesChangesButKeepsThePermitForReadsAndSaves() {

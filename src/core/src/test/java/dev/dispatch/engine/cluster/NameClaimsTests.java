@@ -57,13 +57,13 @@ class NameClaimsTests {
         LocalInstance self = claims.admit(city -> {
             member.getMap(NameClaims.MAP).set("Gotham", other);
             return mock(call -> switch (call.getMethod().getName()) {
-                case "city" -> city;
+                case "name" -> city;
                 case "id" -> member.getCluster().getLocalMember().getUuid();
                 default -> "";
             });
         });
 
-        assertThat(self.city()).isEqualTo("Metropolis");
+        assertThat(self.name()).isEqualTo("Metropolis");
     }
 
     /** Hazelcast ignores a list of members that overtakes the end of a member's own join. */
@@ -111,7 +111,7 @@ class NameClaimsTests {
         assertThatThrownBy(() -> claims.renew(center)).hasMessageContaining("Gotham is taken");
         claims.renew(application);
 
-        assertThat(application.city()).isEqualTo("Metropolis");
+        assertThat(application.name()).isEqualTo("Metropolis");
     }
 
     @Test

@@ -3,8 +3,8 @@ package dev.dispatch.engine.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.dispatch.engine.cluster.member.Directory;
 import dev.dispatch.engine.cluster.member.FakeDirectory;
+import dev.dispatch.engine.cluster.member.InstanceDirectory;
 import dev.dispatch.engine.cluster.member.MemberTls;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -95,7 +95,7 @@ class TlsConfigurationTests {
                 .memberTls(
                         properties,
                         beans.getBeanProvider(SslBundles.class),
-                        beans.getBeanProvider(Directory.class),
+                        beans.getBeanProvider(InstanceDirectory.class),
                         new PasswordKey(properties.password(), "shop"));
     }
 }

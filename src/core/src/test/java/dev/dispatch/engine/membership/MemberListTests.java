@@ -105,7 +105,7 @@ class MemberListTests {
     private static void stop(Node... nodes) {
         for (Node node : nodes) {
             node.isFrozen = true;
-            node.heartbeat.end();
+            node.heartbeat.deregister();
         }
     }
 

@@ -42,8 +42,8 @@ final class ScriptedCluster implements AutoCloseable {
     final class Node implements LocalMember {
         final UUID process = new UUID(0, ++ids);
         final Heartbeat heartbeat;
-        final ListGate gate;
-        private final ListUpdater updater;
+        final MemberListPermits gate;
+        private final MemberListUpdater updater;
         private UUID id = new UUID(1, ++ids);
         private List<Node> seen = List.of(this);
         private Map<UUID, Peer> view = Map.of();
@@ -62,8 +62,8 @@ final class ScriptedCluster implements AutoCloseable {
             LongSupplier nanoTime = () -> TimeUnit.MILLISECONDS.toNanos(millis);
             Identity identity = new Identity(process, cluster, kinds, "host-" + nodes.size(), "", 1);
             heartbeat = new Heartbeat(identity, table, pid -> true, nanoTime);
-            gate = new ListGate(process, this, Duration.ofSeconds(5), true, nanoTime, () -> beatAt = 0);
-            updater = new ListUpdater(heartbeat, gate, this, minimum, nanoTime);
+            gate = new MemberListPermits(process, this, Duration.ofSeconds(5), true, nanoTime, () -> beatAt = 0);
+            updater = new MemberListUpdater(heartbeat, gate, this, minimum, nanoTime);
         }
 
         Permit permit() {

@@ -24,7 +24,7 @@ class FailureLogTests {
     private final FailureLog failures = new FailureLog("mails", nanos::get);
 
     private void log(Throwable failure) {
-        Causes causes = Causes.of(failure);
+        CauseChain causes = CauseChain.of(failure);
         failures.log("Ada", "failed: " + causes.message(), causes);
     }
 

@@ -5,12 +5,12 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.RosterRequests;
 import java.time.InstantSource;
 import java.util.List;
@@ -47,7 +47,7 @@ class OutboxRelayTests {
         when(kind.isWritable()).then(call -> isWritable);
         NewWorker worker = new NewWorker("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
         List<PendingRow> page = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> new PendingRow(ROSTER, new Receipt("Ada", id, 0), "ENLIST", worker, 1, id < 3))
+                .mapToObj(id -> new PendingRow(ROSTER, new OutboxReceipt("Ada", id, 0), "ENLIST", worker, 1, id < 3))
                 .toList();
 
         new OutboxRelay((rosters, after, ofMany) -> page, Map.of(ROSTER.kind(), kind), InstantSource.system())

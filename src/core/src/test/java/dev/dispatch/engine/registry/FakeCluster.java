@@ -8,8 +8,8 @@ import static org.mockito.Mockito.when;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.PermitSource;
@@ -17,12 +17,12 @@ import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class FakeCluster {
     private Class<?> delayed = Void.class;
 
     public FakeCluster() {
-        InstanceGate gate = new InstanceGate(1, () -> 1, () -> Instance.State.ACTIVE);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
         gate.setPermitSource(new PermitSource() {
             @Override
             public Permit permit() {

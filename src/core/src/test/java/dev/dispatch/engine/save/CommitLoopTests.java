@@ -12,8 +12,8 @@ import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.FakeCluster;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
-import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.SimulatedRows;
@@ -82,7 +82,7 @@ class CommitLoopTests {
     @Test
     void relayDoesNotDependOnALateSummary() {
         Relay relay = mock();
-        loop.relay(relay);
+        loop.setRelay(relay);
         cluster.delayAnswersTo(SaveCommand.Summarize.class);
 
         loop.requestRelay();
@@ -137,7 +137,7 @@ class CommitLoopTests {
 
     @Test
     void shutdownSavesCallsWhileItWaitsForARoster() {
-        cluster.delayAnswersTo(SaveCommand.ListRest.class);
+        cluster.delayAnswersTo(SaveCommand.QueueDeferredChanges.class);
         enlist("Ada");
         loop.requestSave(ROSTER.kind(), ROSTER.key());
 
@@ -185,7 +185,7 @@ class CommitLoopTests {
         };
         return new SimulatedTable(connection) {
             @Override
-            public Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
                 return connection.write(stored -> stored.commit(epoch, checkpoints, now));
             }
         };

@@ -8,16 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
+import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
@@ -185,7 +185,7 @@ class ApplicationDatabaseTests {
         HikariDataSource pool = pool(database.create(folder));
         pool.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED");
         WorkerTable table = opened(pool);
-        Outbox outbox = new Outbox(table.database(), pool);
+        OutboxInserter outbox = new OutboxInserter(table.database(), pool);
         Function<String, OutboxRow> row = name -> new OutboxRow(
                 0,
                 SITES,

@@ -9,8 +9,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
+import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
@@ -258,7 +258,7 @@ class ApplicationPoolTests {
             pool.setAutoCommit(false);
             WorkerTable table = TestDatabase.table(new ApplicationDatabase(pool));
             table.open();
-            Outbox outbox = new Outbox(table.database(), pool);
+            OutboxInserter outbox = new OutboxInserter(table.database(), pool);
             RosterId sites = new RosterId("sites", 5);
             OutboxRow row = new OutboxRow(0, sites, OutboxRow.Operation.RUN, 1, "Ada", null);
 

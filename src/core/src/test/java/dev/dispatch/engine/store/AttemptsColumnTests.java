@@ -3,7 +3,7 @@ package dev.dispatch.engine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.history.History;
-import dev.dispatch.engine.roster.ManualRuns;
+import dev.dispatch.engine.roster.application.ManualRuns;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

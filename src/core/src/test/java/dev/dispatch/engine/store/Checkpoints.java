@@ -2,11 +2,11 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.save.FencedTable.Committed;
 import java.util.HashMap;
 import java.util.List;
@@ -34,12 +34,12 @@ public final class Checkpoints {
     }
 
     /** From the mark of this number to the next. */
-    static Checkpoint checkpoint(long from, String... names) {
+    static RosterCheckpoint checkpoint(long from, String... names) {
         return checkpoint(mark(from), workers(names), List.of());
     }
 
-    static Checkpoint checkpoint(Mark from, List<WorkerSnapshot> workers, List<Receipt> receipts) {
-        return new Checkpoint(from, mark(from.number() + 1), workers, false, List.of(), receipts, List.of());
+    static RosterCheckpoint checkpoint(Mark from, List<WorkerSnapshot> workers, List<OutboxReceipt> receipts) {
+        return new RosterCheckpoint(from, mark(from.number() + 1), workers, false, List.of(), receipts, List.of());
     }
 
     static void save(WorkerTable table, Map<RosterId, List<WorkerSnapshot>> workers) {
@@ -48,8 +48,10 @@ public final class Checkpoints {
 
     /** Commits from the stored marks, without a member list. */
     static void save(
-            WorkerTable table, Map<RosterId, List<WorkerSnapshot>> workers, Map<RosterId, List<Receipt>> receipts) {
-        Map<RosterId, Checkpoint> checkpoints = new HashMap<>();
+            WorkerTable table,
+            Map<RosterId, List<WorkerSnapshot>> workers,
+            Map<RosterId, List<OutboxReceipt>> receipts) {
+        Map<RosterId, RosterCheckpoint> checkpoints = new HashMap<>();
         table.marks(workers.keySet())
                 .forEach((id, stored) -> checkpoints.put(
                         id,

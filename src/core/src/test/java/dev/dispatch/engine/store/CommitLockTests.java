@@ -2,19 +2,19 @@ package dev.dispatch.engine.store;
 
 import static dev.dispatch.engine.store.Checkpoints.checkpoint;
 import static dev.dispatch.engine.store.Checkpoints.mark;
-import static dev.dispatch.engine.store.CommitTests.inBackground;
 import static dev.dispatch.engine.store.OpenStores.SITES;
 import static dev.dispatch.engine.store.OpenStores.sql;
+import static dev.dispatch.engine.store.SaveTransactionTests.inBackground;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.save.FencedTable.Committed;
 import dev.dispatch.engine.save.FencedTable.Outcome;
 import dev.dispatch.engine.save.FencedTable.StaleEpoch;
-import dev.dispatch.engine.sql.Pipeline;
+import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -65,7 +65,8 @@ class CommitLockTests {
     void ownerThatFreezesInItsCommitDoesNotBlockATakeover(TestDatabase database, String place) throws IOException {
         open(database);
         String state = '"' + "x".repeat(200_000) + "halfway".repeat(3) + '"';
-        Checkpoint late = checkpoint(mark(1), List.of(WorkerTableTests.worker("Late", 1, state, null, 0)), List.of());
+        RosterCheckpoint late =
+                checkpoint(mark(1), List.of(WorkerTableTests.worker("Late", 1, state, null, 0)), List.of());
         try (FreezingProxy proxy = new FreezingProxy(url)) {
             WorkerTable frozen = stores.opened(stores.pool(proxy.url));
             proxy.freezeAt(place);
@@ -99,10 +100,10 @@ class CommitLockTests {
                 .until(() -> observer.queryForList(waiting).size() == count);
 
         CompletableFuture<Outcome> second = table.database().write(jdbc -> {
-            Pipeline first = new Pipeline(table.database().dialect(), jdbc);
+            StatementPipeline first = new StatementPipeline(table.database().dialect(), jdbc);
             table.database()
                     .dialect()
-                    .selectForShare(first, "dispatch_cluster", Commit.SELECT_EPOCH, "shop", epoch -> {});
+                    .selectForShare(first, "dispatch_cluster", SaveTransaction.SELECT_EPOCH, "shop", epoch -> {});
             first.flush();
             var unused = inBackground(() -> sql(url).update(TAKEOVER));
             awaitWaiting.accept(1);
@@ -139,7 +140,7 @@ class CommitLockTests {
         try (FreezingProxy proxy = new FreezingProxy(url)) {
             WorkerTable counted = stores.opened(stores.pool(proxy.url));
             for (int from = 0; from < 12; from++) { // until the driver has prepared the statements
-                Checkpoint checkpoint = checkpoint(from, "Ada");
+                RosterCheckpoint checkpoint = checkpoint(from, "Ada");
                 proxy.roundTrips.set(0);
 
                 counted.commit(

@@ -46,7 +46,7 @@ class EmbeddedDatabaseTests {
     })
     void startWarnsOnceWithTheRemedy(String url, String remedy, CapturedOutput output) {
         stores.store(stores.pool(url.formatted(folder.resolve("shop"))))
-                .instances()
+                .instanceTable()
                 .clusters();
 
         assertThat(output).containsOnlyOnce(remedy);

@@ -2,12 +2,12 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
+import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
-import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.ApplicationDatabase;
@@ -78,7 +78,7 @@ class QueryPlanTests {
 
     @Test
     void lookupsByNameReadNoOtherRows() {
-        Outbox outbox = new Outbox(table.database(), session);
+        OutboxInserter outbox = new OutboxInserter(table.database(), session);
         Runnable lookUp = () -> {
             assertThat(table.find(MAILS, "Absent")).isEmpty();
             assertThat(outbox.addBehindOthers(new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, "Absent", null)))
@@ -109,7 +109,7 @@ class QueryPlanTests {
         List<PendingRow> rows =
                 new OutboxTable(table.database()).readPage(Set.of(MAILS), OutboxCursor.START, PAGE, false);
         while (!rows.isEmpty()) {
-            List<Receipt> page = rows.stream().map(PendingRow::receipt).toList();
+            List<OutboxReceipt> page = rows.stream().map(PendingRow::receipt).toList();
             Checkpoints.save(
                     table,
                     Map.of(MAILS, page.stream().map(row -> ended(row.name())).toList()),

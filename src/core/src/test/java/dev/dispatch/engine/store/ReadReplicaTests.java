@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.outbox.Outbox;
 import dev.dispatch.engine.outbox.OutboxCursor;
+import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.RosterId;
@@ -71,7 +71,7 @@ class ReadReplicaTests {
                 TestDatabase.table(new ApplicationDatabase(TestDatabase.connect(proxy.primary.url("relay"))));
         direct.open();
         WorkerTable table = TestDatabase.table(new ApplicationDatabase(source));
-        Outbox outbox = new Outbox(table.database(), source);
+        OutboxInserter outbox = new OutboxInserter(table.database(), source);
         outbox.add(run("Applied"));
         replicateAndPause();
         JdbcTemplate sql = new JdbcTemplate(source);

@@ -9,11 +9,11 @@ import static dev.dispatch.engine.store.OpenStores.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.RejectedWorker;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.save.FencedTable.Committed;
 import dev.dispatch.engine.save.FencedTable.Outcome;
 import dev.dispatch.engine.save.FencedTable.Rejected;
@@ -54,11 +54,11 @@ class RejectedRowTests {
         sql = sql(url);
     }
 
-    private Outcome commit(Checkpoint checkpoint) {
+    private Outcome commit(RosterCheckpoint checkpoint) {
         return table.commit(0, Map.of(SITES, checkpoint), 1);
     }
 
-    private void assertRejectsBob(Checkpoint checkpoint, String reason) {
+    private void assertRejectsBob(RosterCheckpoint checkpoint, String reason) {
         List<?> before = sql.queryForList("SELECT * FROM dispatch_workers");
 
         assertThat(commit(checkpoint))
@@ -66,7 +66,7 @@ class RejectedRowTests {
                         Rejected.class,
                         rejected -> assertThat(rejected.rows().get(SITES))
                                 .singleElement()
-                                .returns("Bob", Rejection::name)
+                                .returns("Bob", RejectedWorker::name)
                                 .satisfies(row -> assertThat(row.reason())
                                         .containsIgnoringCase(reason)
                                         .hasLineCount(1)));
@@ -126,7 +126,7 @@ class RejectedRowTests {
         sql.execute("ALTER TABLE dispatch_workers ADD CONSTRAINT picky CHECK (name <> 'Bob' OR ended_at IS NULL)");
 
         assertRejectsBob(
-                new Checkpoint(mark(1), mark(2), workers("Eve"), true, List.of(), List.of(), List.of()), "picky");
+                new RosterCheckpoint(mark(1), mark(2), workers("Eve"), true, List.of(), List.of(), List.of()), "picky");
     }
 
     @Test
@@ -154,7 +154,7 @@ class RejectedRowTests {
         sql.execute(
                 "CREATE TRIGGER picky BEFORE INSERT ON dispatch_workers WHEN NEW.kind = 'mails' BEGIN SELECT RAISE(ABORT, 'picky'); END");
         RosterId mails = new RosterId("mails", 0);
-        Checkpoint many = checkpoint(0, numbered(Database.MAX_REJECTED + 9));
+        RosterCheckpoint many = checkpoint(0, numbered(Database.MAX_REJECTED + 9));
 
         assertThatThrownBy(() -> table.commit(0, Map.of(mails, many), 1))
                 .isInstanceOf(StoreException.class)

@@ -7,7 +7,7 @@ import static dev.dispatch.engine.store.TestDatabase.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.sql.TableNames;
@@ -62,7 +62,7 @@ class SearchPathTests {
         sql(url).execute("DROP TABLE dispatch_outbox");
         createSchemaOfUser(url);
 
-        assertThat(stores.store(stores.pool(url)).sample("sites")).hasSize(1);
+        assertThat(stores.store(stores.pool(url)).sampleStates("sites")).hasSize(1);
         assertThat(names(url, "public.dispatch_outbox")).isEmpty();
         assertThat(sql(url).queryForList("SELECT tablename FROM pg_tables WHERE schemaname = current_user"))
                 .isEmpty();
@@ -114,7 +114,7 @@ class SearchPathTests {
         WorkerStore store = stores.store(url + "?password=" + PostgresqlServer.PASSWORD);
 
         createSecondTables(url);
-        store.instances().register("shop", "00");
+        store.instanceTable().register("shop", "00");
 
         assertThat(store.reader().findEnded("sites", 5, "Ada", 0)).isPresent();
         assertThat(names(url, "public.dispatch_cluster")).containsExactly("shop");
@@ -139,7 +139,7 @@ class SearchPathTests {
         try (Connection connection = connect(url).getConnection()) {
             DataSource pool = new SingleConnectionDataSource(connection, true);
             WorkerTable table = stores.opened(pool);
-            Outbox outbox = new Outbox(table.database(), pool);
+            OutboxInserter outbox = new OutboxInserter(table.database(), pool);
             OutboxRow row = new OutboxRow(0, OpenStores.SITES, OutboxRow.Operation.RUN, 1, "Ada", null);
             sql(url).execute("CREATE SCHEMA " + tenant);
             new JdbcTemplate(pool).execute(switchTo + " " + tenant);

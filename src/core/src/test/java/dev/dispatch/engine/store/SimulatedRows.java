@@ -1,15 +1,15 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.outbox.Outbox;
+import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.PendingRow;
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Holds;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.Receipt;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.TurnHolds;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.save.StoreTable;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ public final class SimulatedRows {
     }
 
     /** See {@link FencedTable#commit}. */
-    public FencedTable.Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+    public FencedTable.Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
         if (epoch != list.epoch()) {
             return new FencedTable.StaleEpoch();
         }
@@ -80,7 +80,7 @@ public final class SimulatedRows {
         }
         checkpoints.forEach((roster, checkpoint) -> {
             if (checkpoint.isFull()) {
-                workersOf(roster).stream().filter(WorkerSnapshot::lives).forEach(worker -> put(roster, worker, now));
+                workersOf(roster).stream().filter(WorkerSnapshot::isAlive).forEach(worker -> put(roster, worker, now));
             }
             checkpoint.workers().forEach(worker -> put(roster, worker, worker.endedAt()));
             checkpoint.receipts().forEach(receipt -> outbox.remove(receipt.id()));
@@ -118,7 +118,7 @@ public final class SimulatedRows {
                 entry.version(),
                 entry.lastDueAt(),
                 entry.tookMillis(),
-                Holds.NONE,
+                TurnHolds.NONE,
                 entry.runs(),
                 entry.paused(),
                 0,
@@ -130,7 +130,7 @@ public final class SimulatedRows {
                 entry.history());
     }
 
-    /** See {@link Outbox#first}. A simulation never fills a page. */
+    /** See {@link OutboxInserter#first}. A simulation never fills a page. */
     List<PendingRow> outboxOf(Set<RosterId> rosters) {
         return outbox.values().stream()
                 .filter(row -> rosters.contains(row.roster()))
@@ -143,10 +143,10 @@ public final class SimulatedRows {
         WorkerSnapshot namesake = worker(name);
         return new PendingRow(
                 row.roster(),
-                new Receipt(name, row.id(), row.createdAt()),
+                new OutboxReceipt(name, row.id(), row.createdAt()),
                 row.operation().name(),
                 Objects.requireNonNull(row.worker()),
-                Math.max(row.createdAt(), namesake == null || namesake.lives() ? 0 : namesake.enlistedAt() + 1),
+                Math.max(row.createdAt(), namesake == null || namesake.isAlive() ? 0 : namesake.enlistedAt() + 1),
                 outbox.values().stream()
                         .anyMatch(later -> later.id() > row.id() && later.name().equals(name)));
     }

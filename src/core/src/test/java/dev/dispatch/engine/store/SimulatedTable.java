@@ -2,10 +2,10 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.PendingRow;
-import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
@@ -51,7 +51,7 @@ public abstract class SimulatedTable implements FencedTable {
         List<PendingRow> outbox = connection.read(rows -> rows.outboxOf(empty.keySet()));
         empty.forEach((id, roster) -> {
             connection.read(rows -> rows.workersOf(id)).forEach(roster::restore);
-            outbox.stream().filter(row -> row.roster().equals(id)).forEach(row -> roster.awaitOutbox(row.receipt()));
+            outbox.stream().filter(row -> row.roster().equals(id)).forEach(row -> roster.holdForOutbox(row.receipt()));
             receiver.accept(Map.of(id, roster));
         });
     }

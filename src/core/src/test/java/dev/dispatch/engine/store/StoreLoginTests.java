@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.Connections;
+import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
@@ -108,7 +108,7 @@ public class StoreLoginTests {
         String url =
                 PostgresqlServer.shared().createDatabase() + "?sslpassword=key&password=" + PostgresqlServer.PASSWORD;
 
-        try (Connections connections = Connections.postgresql(url, PostgresqlServer.USER, null);
+        try (ConnectionPool connections = ConnectionPool.postgresql(url, PostgresqlServer.USER, null);
                 Connection connection = connections.getConnection()) {
             assertThat(connection.getMetaData().getURL()).doesNotContain("password");
         }

@@ -13,27 +13,27 @@ import static org.mockito.Mockito.withSettings;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Exchange;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.TurnResult;
+import dev.dispatch.engine.roster.application.TurnResults;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.CommitLoop;
 import dev.dispatch.engine.save.StoreLoop;
 import dev.dispatch.engine.save.StoreStatus;
@@ -124,7 +124,7 @@ class WorkerStoreTests {
         Database database = new Database(pool, Dialect.SQLITE, "the store", WorkerSchema.names("shop"));
         table = new WorkerTable(new WorkerSchema(database, true), "shop") {
             @Override
-            public Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
                 commits.incrementAndGet();
                 onCommit.run();
                 return super.commit(epoch, checkpoints, now);
@@ -155,7 +155,7 @@ class WorkerStoreTests {
     private static Instances instances() {
         Instances instances = mock(Instances.class, withSettings().stubOnly());
         when(instances.process()).thenReturn(HERE);
-        when(instances.gate()).thenReturn(new InstanceGate(1, () -> 1, () -> Instance.State.ACTIVE));
+        when(instances.gate()).thenReturn(new Gate(1, () -> 1, () -> Instance.State.ACTIVE));
         return instances;
     }
 
@@ -182,7 +182,7 @@ class WorkerStoreTests {
         when(rosters.isServed()).thenReturn(true);
         when(rosters.submit(anyInt(), any())).then(call -> {
             Object answer = process(new RosterId(kind, call.getArgument(0)), call.getArgument(1));
-            if (!(answer instanceof Checkpoint)) {
+            if (!(answer instanceof RosterCheckpoint)) {
                 return completedFuture(answer);
             }
             questionsForBackups.incrementAndGet();
@@ -212,20 +212,20 @@ class WorkerStoreTests {
     /** Loads one empty roster without a loop. */
     private void load(RosterId id) {
         WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
-        Checkpoint first = Objects.requireNonNull(roster.checkpoint());
+        RosterCheckpoint first = Objects.requireNonNull(roster.checkpoint());
         table.commit(0, Map.of(id, first), 0);
         roster.compare(Mark.NONE, first.to(), 0);
         cluster.put(id, roster);
     }
 
-    private List<WorkerSnapshot> exchange(WorkerRoster roster, UUID home, int limit, List<Result> results) {
+    private List<WorkerSnapshot> exchange(WorkerRoster roster, UUID home, int limit, List<TurnResult> results) {
         return roster.exchange(new Exchange(
                         new Placement(home, "Gotham", Instant.EPOCH),
                         home,
                         "web-1",
                         new Exchange.Request(Set.of(home), false, limit, false, false, false),
                         tokens.getAndAdd(limit + 1),
-                        Results.of(results),
+                        TurnResults.of(results),
                         new long[0],
                         0,
                         false))
@@ -234,15 +234,15 @@ class WorkerStoreTests {
 
     /** Lets so many workers take a turn that the roster does not list. */
     private void takeTurns(RosterId id, int count) {
-        List<Result> results = exchange(roster(id), HERE, count, List.of()).stream()
-                .map(worker -> new Result(
+        List<TurnResult> results = exchange(roster(id), HERE, count, List.of()).stream()
+                .map(worker -> new TurnResult(
                         worker.name(),
                         Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token(),
                         Objects.requireNonNull(WorkerEntry.of(worker).attempt()).turnKey(),
                         new byte[] {'2'},
                         Deadline.chosen(0, 1),
                         "",
-                        Result.Outcome.COMPLETED,
+                        TurnResult.Outcome.COMPLETED,
                         0,
                         null,
                         0))
@@ -579,8 +579,8 @@ class WorkerStoreTests {
         connections.set(0);
         isConnected = completedFuture(false);
 
-        assertThat(store.sample("a")).isEmpty();
-        assertThat(store.sample("b")).isEmpty();
+        assertThat(store.sampleStates("a")).isEmpty();
+        assertThat(store.sampleStates("b")).isEmpty();
         assertThat(connections).hasValue(1);
         enlist(FIRST, "w", 3);
         start();

@@ -4,15 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.history.History;
-import dev.dispatch.engine.roster.Holds;
-import dev.dispatch.engine.roster.ManualRuns;
-import dev.dispatch.engine.roster.Mark;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.Tombstone.Cause;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.ManualRuns;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.TurnHolds;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +103,7 @@ class WorkerTableTests {
                 version,
                 WorkerEntry.NO_TURN,
                 35,
-                Holds.NONE,
+                TurnHolds.NONE,
                 ManualRuns.NONE,
                 failure != null,
                 0,
@@ -263,7 +263,7 @@ class WorkerTableTests {
                 7,
                 WorkerEntry.NO_TURN,
                 35,
-                Holds.NONE,
+                TurnHolds.NONE,
                 ManualRuns.NONE,
                 false,
                 0,
@@ -425,7 +425,7 @@ class WorkerTableTests {
     private static WorkerSnapshot withHistory(String name, long endedAt, @Nullable Cause how) {
         History failed = History.of(NOW - 7, 5, History.Outcome.FAILED, "web-1", "No \"answer\" 🦸", "0af7");
         History history = History.of(NOW, 3, History.Outcome.FINISHED, "web-2", null, null)
-                .after(failed, History.Room.ALL);
+                .after(failed, History.Detail.ALL);
         WorkerEntry.Failure failure =
                 new WorkerEntry.Failure(0, NOW - 9, NOW - 8, NOW - 7, "No answer", Long.MIN_VALUE + 1);
         WorkerEntry entry = new WorkerEntry(
@@ -433,7 +433,7 @@ class WorkerTableTests {
                 NOW,
                 NOW,
                 3,
-                Holds.NONE,
+                TurnHolds.NONE,
                 new ManualRuns(true, false, 2),
                 false,
                 0,

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.turn.SimulatedClient.Method;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;

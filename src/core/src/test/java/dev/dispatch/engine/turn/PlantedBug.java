@@ -5,16 +5,16 @@ import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Exchange;
-import dev.dispatch.engine.roster.Result;
-import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.SaveLog;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.SaveLog;
+import dev.dispatch.engine.roster.application.TurnResult;
+import dev.dispatch.engine.roster.application.TurnResults;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.MemberList;
@@ -71,7 +71,7 @@ enum PlantedBug {
         this.script = script;
     }
 
-    FencedTable.Outcome commit(SimulatedRows rows, long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+    FencedTable.Outcome commit(SimulatedRows rows, long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
         Map<Long, OutboxRow> kept = this == RECEIPT_IS_LOST ? Map.copyOf(rows.outbox) : Map.of();
         checkpoints.forEach((id, checkpoint) -> {
             if (this == SAVE_IGNORES_MARK && epoch == rows.list.epoch()) {
@@ -118,7 +118,7 @@ enum PlantedBug {
                 this == CALL_SKIPS_STORE
                         ? Scenario.Mode.MEMORY.properties.store().acknowledge()
                         : call.acknowledge(),
-                this == CALL_IGNORES_LOAD ? roster.saves().load() : call.load(),
+                this == CALL_IGNORES_LOAD ? roster.saveLog().loadId() : call.load(),
                 this == CALL_IGNORES_DEADLINE ? Long.MAX_VALUE : call.deadline(),
                 call.since(),
                 call.caller(),
@@ -156,7 +156,7 @@ enum PlantedBug {
         if (roster == null || (this != ATTEMPT_IS_FORGOTTEN && this != COMMIT_WITHOUT_TOKEN)) {
             return exchange;
         }
-        List<Result> results = new ArrayList<>();
+        List<TurnResult> results = new ArrayList<>();
         exchange.results().forEach(result -> {
             WorkerSnapshot worker = roster.find(result.name());
             WorkerEntry.Attempt present =
@@ -164,7 +164,7 @@ enum PlantedBug {
             results.add(
                     present == null || this != COMMIT_WITHOUT_TOKEN
                             ? result
-                            : new Result(
+                            : new TurnResult(
                                     result.name(),
                                     present.token(),
                                     present.turnKey(),
@@ -182,7 +182,7 @@ enum PlantedBug {
                 exchange.host(),
                 exchange.request(),
                 exchange.firstToken(),
-                Results.of(results),
+                TurnResults.of(results),
                 this == ATTEMPT_IS_FORGOTTEN ? new long[0] : exchange.running(),
                 exchange.epoch(),
                 exchange.isStopping());

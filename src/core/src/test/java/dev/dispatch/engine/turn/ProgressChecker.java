@@ -1,9 +1,9 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.store.MemberList;
 import java.util.List;
 import java.util.function.BooleanSupplier;

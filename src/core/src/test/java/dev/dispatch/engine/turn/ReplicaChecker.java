@@ -2,13 +2,13 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.SaveLog;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerLookup;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.SaveLog;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ record ReplicaChecker(WorkerSimulation world) {
 
     /** A worker stays as it is, unless the other side has ended it, has a later namesake, or has a version that is not lower. */
     private void checkWinner(WorkerSnapshot worker, Roster otherSide, @Nullable WorkerSnapshot kept) {
-        WorkerLookup found = otherSide.lookUp(worker.name());
+        WorkerLookupResult found = otherSide.lookUp(worker.name());
         WorkerSnapshot rival = found.worker();
         boolean isKept = kept != null
                 && world.workers.origin(kept).equals(world.workers.origin(worker))
@@ -83,7 +83,7 @@ record ReplicaChecker(WorkerSimulation world) {
             WorkerSnapshot worker = after.find(old.name());
             if (exchange.request() != null && worker != null && worker.turns() > old.turns()) {
                 long next = WorkerEntry.of(old).version() + 1;
-                long expected = exchange.request().isOutnumbered()
+                long expected = exchange.request().isInMinority()
                         ? next
                         : Math.max(next, exchange.here().since().toEpochMilli());
                 world.require(

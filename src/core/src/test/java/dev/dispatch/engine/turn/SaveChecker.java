@@ -2,11 +2,11 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.SaveLog;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.SaveLog;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.StoreTable;
 import dev.dispatch.engine.store.SimulatedRows;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
@@ -56,7 +56,7 @@ final class SaveChecker {
             if (roster != null && roster.isComparedIn(epoch + 1) && world.guarantees.keepsCommits()) {
                 world.require(
                         Invariant.COMPARED_ROSTER_STAYS_CURRENT,
-                        SimulatedReplica.copy(roster).compare(roster.saves().stored(), mark, epoch)
+                        SimulatedReplica.copy(roster).compare(roster.saveLog().storedMark(), mark, epoch)
                                 == SaveLog.Comparison.PASSED,
                         () -> "roster %d lacks %s of epoch %d".formatted(key, mark, epoch));
             }
@@ -68,7 +68,7 @@ final class SaveChecker {
         stored.add(state.stamp());
         boolean isNew = enlisted.add(state.first());
         boolean goesOn = old != null
-                && (old.lives() || !row.lives())
+                && (old.isAlive() || !row.isAlive())
                 && old.enlistedAt() == row.enlistedAt()
                 && row.turns() >= old.turns()
                 && state.follows(world.workers.origin(old));
@@ -93,7 +93,7 @@ final class SaveChecker {
         for (String name : world.names()) {
             WorkerSnapshot worker = world.find(name);
             WorkerSnapshot row = world.database.rows.worker(name);
-            if (!isSaved(worker, row, WorkerRoster.MERGED_TURNS_MILLIS + world.scenario.skewMillis())) {
+            if (!isSaved(worker, row, WorkerRoster.SAVE_PERIOD_MILLIS + world.scenario.skewMillis())) {
                 return describe(worker) + " is stored as " + describe(row);
             }
         }
@@ -111,8 +111,8 @@ final class SaveChecker {
 
     /** The row may lack the turns of a period, but no call. */
     private boolean isSaved(@Nullable WorkerSnapshot worker, @Nullable WorkerSnapshot row, long millis) {
-        if (worker == null || row == null || !row.lives()) {
-            return worker == null && (row == null || !row.lives());
+        if (worker == null || row == null || !row.isAlive()) {
+            return worker == null && (row == null || !row.isAlive());
         }
         Origin last = world.workers.origin(worker);
         Origin saved = world.workers.origin(row);

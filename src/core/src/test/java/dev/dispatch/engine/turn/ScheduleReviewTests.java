@@ -7,12 +7,12 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.roster.Holds;
-import dev.dispatch.engine.roster.ManualRuns;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.ManualRuns;
+import dev.dispatch.engine.roster.application.TurnHolds;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import dev.dispatch.engine.testkit.ManualRoster;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.Schedule;
@@ -249,7 +249,7 @@ class ScheduleReviewTests {
                 1,
                 lastDueAt,
                 0,
-                Holds.NONE,
+                TurnHolds.NONE,
                 ManualRuns.NONE,
                 false,
                 0,

@@ -4,8 +4,8 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.registry.RosterClient;
@@ -13,8 +13,8 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Exchange;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.application.Exchange;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -55,15 +55,15 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
     private Instances instances() {
         LocalInstance self = Stubs.of(
                 LocalInstance.class,
-                Map.of("id", none -> instance.member.id, "city", none -> "", "state", none -> Instance.State.ACTIVE));
+                Map.of("id", none -> instance.member.id, "name", none -> "", "state", none -> Instance.State.ACTIVE));
         Map<String, Function<Object[], ?>> methods = new HashMap<>();
         methods.put("self", none -> self);
         methods.put("host", none -> "");
         methods.put("process", none -> instance.process);
         methods.put("processes", none -> instance.processes);
-        methods.put("present", none -> instance.processes);
+        methods.put("memberIds", none -> instance.processes);
         methods.put("isOutnumbered", none -> instance.merges.isOutnumbered());
-        InstanceGate gate = gate();
+        Gate gate = gate();
         methods.put("gate", none -> gate);
         methods.put(
                 "clusterTime",
@@ -71,9 +71,8 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         return Stubs.of(Instances.class, methods);
     }
 
-    private InstanceGate gate() {
-        InstanceGate gate =
-                new InstanceGate(1, () -> instance.member.view.dataMembers().size(), () -> Instance.State.ACTIVE);
+    private Gate gate() {
+        Gate gate = new Gate(1, () -> instance.member.view.dataMembers().size(), () -> Instance.State.ACTIVE);
         if (world.scenario.hasStore()) {
             gate.setPermitSource(instance.store());
         }
@@ -104,8 +103,8 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
 
     private CompletableFuture<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
         Exchange sent = world.bug.tamper(exchange, instance.member.replicas[key]);
-        var command =
-                new WorkerCommand.HandOut(new WorkerCommand.ExchangeTurns(sent, !world.scenario.hasStore()), watcher);
+        var command = new WorkerCommand.ExchangeOperation(
+                new WorkerCommand.ExchangeTurns(sent, !world.scenario.hasStore()), watcher);
         return instance.submit(key, command).thenApply(command::answer);
     }
 

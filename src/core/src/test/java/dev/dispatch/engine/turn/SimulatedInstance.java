@@ -5,12 +5,12 @@ import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
-import dev.dispatch.engine.registry.ClusterWatch;
+import dev.dispatch.engine.registry.ClusterMonitor;
+import dev.dispatch.engine.registry.DurableCallClient;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.StoredCalls;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -64,7 +64,7 @@ final class SimulatedInstance {
 
     private final WorkerSimulation world;
     private final @Nullable SimulatedStore store;
-    private final ClusterWatch watch;
+    private final ClusterMonitor watch;
     private final TurnLoop<State> loop;
     private final SimulatedThread stepping;
     private final SimulatedThread watching;
@@ -84,8 +84,8 @@ final class SimulatedInstance {
         SimulatedAdapters adapters = new SimulatedAdapters(world, this);
         hazelcast = adapters.hazelcast();
         client = adapters.client();
-        calls = store == null ? client : new StoredCalls(kind.name(), client, store.acknowledgments);
-        watch = new ClusterWatch(client, clock);
+        calls = store == null ? client : new DurableCallClient(kind.name(), client, store.acknowledgments);
+        watch = new ClusterMonitor(client, clock);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
         loop = new TurnLoop<>(
                 kind,

@@ -10,9 +10,9 @@ import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.UpdateOperation;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -86,13 +86,16 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         List<WorkerSnapshot> before = replica.workers();
         R result = received.process(replica.entry);
         world.log(
-                "%s runs %s: %s", owner, this, result instanceof long[] || result instanceof Checkpoint ? "" : result);
+                "%s runs %s: %s",
+                owner, this, result instanceof long[] || result instanceof RosterCheckpoint ? "" : result);
         if (received instanceof RosterCommand.MergeRoster merge) {
             world.replicas.merged(Objects.requireNonNullElse(present, merge.other()), merge.other(), replica.workers());
         } else {
             world.turns.changed(owner, before, replica.workers());
         }
-        if (received instanceof WorkerCommand.HandOut handOut && present != null && !world.scenario.hasStore()) {
+        if (received instanceof WorkerCommand.ExchangeOperation handOut
+                && present != null
+                && !world.scenario.hasStore()) {
             world.replicas.checkVersion(handOut.command().exchange(), before, present);
         }
         EntryProcessor<Integer, Roster, R> replay = received.getBackupProcessor();

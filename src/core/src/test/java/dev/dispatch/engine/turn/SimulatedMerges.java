@@ -1,6 +1,6 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.cluster.InstanceGate;
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.roster.Roster;
 import java.util.Comparator;
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** What only an instance without a store does: after a split, the smaller cluster joins the larger one, and merges its rosters into it. */
-final class SimulatedMerges implements InstanceGate.MergeProgress {
+final class SimulatedMerges implements Gate.MergeProgress {
 
     private static final Comparator<SimulatedMember> RANK = Comparator.<SimulatedMember>comparingInt(
                     master -> master.view.dataMembers().size())

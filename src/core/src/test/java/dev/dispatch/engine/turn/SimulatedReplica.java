@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;

@@ -6,14 +6,14 @@ import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.PermitSource;
 import dev.dispatch.engine.membership.Heartbeat;
-import dev.dispatch.engine.membership.ListGate;
-import dev.dispatch.engine.membership.ListUpdater;
 import dev.dispatch.engine.membership.LocalMember;
-import dev.dispatch.engine.registry.ClusterWatch;
+import dev.dispatch.engine.membership.MemberListPermits;
+import dev.dispatch.engine.membership.MemberListUpdater;
+import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
-import dev.dispatch.engine.roster.Checkpoint;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.save.CommitLoop;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.save.StoreLoop;
@@ -45,7 +45,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
 
     private static final long FLUSH_MILLIS = 15_000;
 
-    final ListGate gate;
+    final MemberListPermits gate;
     final Acknowledgments acknowledgments;
 
     private final WorkerSimulation world;
@@ -70,8 +70,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
         SimulatedRows.Connection connection = world.database.connect(instance);
         table = new SimulatedTable(connection) {
             @Override
-            public Outcome commit(long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
-                Map<RosterId, Checkpoint> sent = new TreeMap<>(checkpoints);
+            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+                Map<RosterId, RosterCheckpoint> sent = new TreeMap<>(checkpoints);
                 world.faults.beforeCommit(instance);
                 return connection.write(rows -> save(rows, epoch, sent, now));
             }
@@ -88,7 +88,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
                 world.bug.instanceTable(connection, instance),
                 pid -> world.instances.stream().anyMatch(other -> other.number == pid),
                 time::nanos);
-        gate = new ListGate(
+        gate = new MemberListPermits(
                 instance.process,
                 this,
                 Duration.ofMillis(SimulatedMember.DETECTION_MILLIS),
@@ -96,7 +96,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
                 time::nanos,
                 this::beatNow);
         beating = new SimulatedThread(
-                time, instance::spawn, new ListUpdater(heartbeat, gate, this, 1, time::nanos)::step);
+                time, instance::spawn, new MemberListUpdater(heartbeat, gate, this, 1, time::nanos)::step);
         gating = new SimulatedThread(time, instance::after, gate::step);
         acknowledgments = new Acknowledgments(
                 instance.process,
@@ -115,15 +115,15 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
         committing = new SimulatedThread(time, instance::spawn, this::step);
     }
 
-    void start(ClusterWatch watch) {
+    void start(ClusterMonitor watch) {
         heartbeat.listenAt(address(instance));
         loop.connect(instance.client.instances(), acknowledgments);
         loop.simulate(committing::wake);
         KindClient<?> relayed = new KindClient<>(instance.kind, instance.clock);
         relayed.open(instance.client, Optional.empty(), bytes -> {});
-        loop.relay(table.relay(Map.of(SimulatedWorkers.KIND, relayed), instance.clock));
+        loop.setRelay(table.relay(Map.of(SimulatedWorkers.KIND, relayed), instance.clock));
         loop.serve(Map.of(SimulatedWorkers.KIND, instance.client.rosters()));
-        watch.subscribe(loop::noticeChange);
+        watch.subscribe(loop::requestReview);
         gate.subscribe(() -> world.log("%s has %s", instance, gate.permit()));
         beatNow();
     }
@@ -145,7 +145,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
         return Math.max(0, pause);
     }
 
-    private FencedTable.Outcome save(SimulatedRows rows, long epoch, Map<RosterId, Checkpoint> checkpoints, long now) {
+    private FencedTable.Outcome save(
+            SimulatedRows rows, long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
         Map<String, StoreTable.Row> before = new HashMap<>(rows.workers);
         FencedTable.Outcome outcome = world.bug.commit(rows, epoch, checkpoints, now);
         checkpoints.forEach((id, each) -> world.log(
@@ -172,7 +173,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
         beating.stop();
         instance.await(FLUSH_MILLIS, () -> !beating.isBusy());
         try {
-            heartbeat.end();
+            heartbeat.deregister();
         } catch (StoreException e) {
             world.log("%s leaves its row: %s", instance, e.getMessage());
         }

@@ -4,10 +4,10 @@ import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.OutboxRow.Operation;
-import dev.dispatch.engine.roster.NewWorker;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.schedule.Once;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
@@ -134,7 +134,7 @@ final class SimulatedTransactions {
     /** The stamps in the store never fall, and a worker that has ended does not return. */
     void saved(@Nullable WorkerSnapshot old, WorkerSnapshot row) {
         if (old != null) {
-            int least = SimulatedWorkers.stamp(old) + (!old.lives() && row.lives() ? 1 : 0);
+            int least = SimulatedWorkers.stamp(old) + (!old.isAlive() && row.isAlive() ? 1 : 0);
             require(
                     Invariant.OUTBOX_KEEPS_ITS_ORDER,
                     SimulatedWorkers.stamp(row) >= least,

@@ -1,7 +1,7 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
@@ -120,12 +120,12 @@ final class SimulatedWorkers {
                         worker.nextTurnAt(),
                         entry.version(),
                         entry.heldUntil(),
-                        entry.losses(),
+                        entry.crashes(),
                         entry.paused() ? ", paused" : "",
                         entry.attempt() == null
                                 ? ""
                                 : ", runs at " + entry.attempt().process(),
-                        worker.lives() ? "" : ", ended");
+                        worker.isAlive() ? "" : ", ended");
     }
 
     Origin origin(State state) {

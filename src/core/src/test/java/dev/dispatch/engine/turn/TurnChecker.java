@@ -2,8 +2,8 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.roster.WorkerEntry;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import java.util.ArrayList;
@@ -97,16 +97,17 @@ final class TurnChecker {
                                     && (run.instance().hasDrained || run.instance().isAlive)),
                     both);
         }
-        if (after.losses() > before.losses()) {
+        if (after.crashes() > before.crashes()) {
             boolean isLost = ended != null
                     && !owner.instance.processes.contains(ended.process())
                     && !drained.contains(ended.process());
             requireApart(Invariant.INNOCENT_IS_NOT_PAUSED, worker.name(), isLost, both);
             world.require(
                     Invariant.INNOCENT_IS_NOT_PAUSED,
-                    after.losses() == before.losses() + 1 && (after.paused() == before.paused() || after.losses() >= 3),
+                    after.crashes() == before.crashes() + 1
+                            && (after.paused() == before.paused() || after.crashes() >= 3),
                     both);
-            if (after.losses() >= 3) {
+            if (after.crashes() >= 3) {
                 pausedAsKillers.add(worker.name());
             }
         }

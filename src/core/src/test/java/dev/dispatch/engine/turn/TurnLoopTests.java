@@ -20,8 +20,8 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.InstanceGate;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
@@ -29,17 +29,17 @@ import dev.dispatch.engine.pool.PoolLimit;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.roster.Exchange;
-import dev.dispatch.engine.roster.NewWorker;
-import dev.dispatch.engine.roster.NewWorkers;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.TurnResults;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.worker.Worker;
 import java.io.IOException;
@@ -90,7 +90,7 @@ class TurnLoopTests {
 
     /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
     private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
-        InstanceGate gate = new InstanceGate(1, () -> 1, () -> Instance.State.ACTIVE);
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
         gate.setPermitSource(() -> permit);
         gate.setFreezeCheck(() -> isSuspended);
         when(client.gate()).thenReturn(gate);
@@ -406,7 +406,7 @@ class TurnLoopTests {
                 .when(rosters)
                 .exchange(eq(7), any(), any());
 
-        roster.steer(UUID.randomUUID(), WorkerSelection.matching("Site 0"), WorkerRoster.Steering.PAUSE, 1);
+        roster.control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), WorkerRoster.Control.PAUSE, 1);
         roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
         if (!stays) {
             when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));
@@ -443,7 +443,7 @@ class TurnLoopTests {
         UUID next = new UUID(0, 2);
         assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
         assertThat(takeOver(roster, next, Set.of(next), 2)).hasSize(1);
-        assertThat(entries(roster)).singleElement().returns(0, WorkerEntry::losses);
+        assertThat(entries(roster)).singleElement().returns(0, WorkerEntry::crashes);
     }
 
     @ParameterizedTest
@@ -477,7 +477,7 @@ class TurnLoopTests {
         Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false);
         Placement here = new Placement(process, "", now);
         return roster.exchange(
-                        new Exchange(here, process, "web-2", request, token, Results.of(List.of()), new long[0], 0))
+                        new Exchange(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))
                 .due();
     }
 }

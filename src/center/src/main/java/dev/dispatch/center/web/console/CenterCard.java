@@ -46,7 +46,7 @@ record CenterCard(
                                     ? null
                                     : Duration.between(center.startedAt(), now).truncatedTo(ChronoUnit.MINUTES),
                             holders == 1 || center.state() == Instance.State.DRAINED ? "None" : backups(unsafe, center),
-                            from.centers().instances().heirs(center.id()).stream()
+                            from.centers().instances().successors(center.id()).stream()
                                     .map(Instance::name)
                                     .toList(),
                             stored);

@@ -6,7 +6,7 @@ import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.time.Instant;
@@ -42,7 +42,7 @@ record HeroDetails(
     }
 
     private static HeroDetails lookUp(String name, Sections from) {
-        WorkerLookup lookup = from.registry().lookUp(name);
+        WorkerLookupResult lookup = from.registry().lookUp(name);
         WorkerSnapshot hero = lookup.worker();
         if (hero != null) {
             LocatedWorker located = from.registry().locate(hero);

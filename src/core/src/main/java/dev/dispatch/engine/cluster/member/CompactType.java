@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
  * A serializer for one type, in Hazelcast's Compact format.
  *
  * @param typeName part of the protocol between members: it must not change when the class moves
- * @param specimen any instance; see {@link #announce}
+ * @param specimen any instance; see {@link #replicateSchemas}
  * @param reader must give a default to a field that an earlier version did not write
  */
 public record CompactType<T>(
@@ -50,7 +50,7 @@ public record CompactType<T>(
      * Replicates the schemas of all registered types to the cluster. Otherwise the first use of a type does so, and its
      * thread, possibly a partition thread, waits for all members. Each member that joins or leaves adds half a second.
      */
-    public static void announce(HazelcastInstance member) {
+    public static void replicateSchemas(HazelcastInstance member) {
         SerializationService serialization = ((SerializationServiceSupport) member).getSerializationService();
         member.getConfig().getUserContext().values().stream()
                 .filter(CompactType.class::isInstance)

@@ -15,9 +15,9 @@ final class DatabaseAddresses extends TcpIpConfig {
     private static final List<String> CONTAINER_VARIABLES =
             List.of("KUBERNETES_SERVICE_HOST", "ECS_CONTAINER_METADATA_URI_V4", "K_SERVICE", "container");
 
-    private final Directory directory;
+    private final InstanceDirectory directory;
 
-    DatabaseAddresses(Directory directory) {
+    DatabaseAddresses(InstanceDirectory directory) {
         this.directory = directory;
     }
 

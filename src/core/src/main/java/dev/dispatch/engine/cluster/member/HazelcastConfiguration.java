@@ -36,7 +36,7 @@ class HazelcastConfiguration {
     @Bean
     Config hazelcastConfig(
             DispatchProperties properties,
-            ObjectProvider<Directory> directory,
+            ObjectProvider<InstanceDirectory> directory,
             ObjectProvider<MemberConfigCustomizer> customizers) {
         Config config = MemberConfig.of(properties, directory.getIfAvailable());
         customizers.orderedStream().forEach(customizer -> customizer.customize(config));
@@ -52,7 +52,7 @@ class HazelcastConfiguration {
             Config config,
             DispatchProperties properties,
             ObjectProvider<MemberTls> tls,
-            ObjectProvider<Directory> directory,
+            ObjectProvider<InstanceDirectory> directory,
             LoggingSystem logging) {
         ListenAddress.requireLocal(properties);
         config.setLiteMember(true);
@@ -72,7 +72,7 @@ class HazelcastConfiguration {
             SpringApplication.getShutdownHandlers().add(hazelcast::shutdown);
         } catch (IllegalStateException stopping) {
             hazelcast.shutdown();
-            ProcessShutdown.requireNone();
+            ProcessShutdown.refuseStartIfInProgress();
         }
         return hazelcast;
     }
@@ -86,7 +86,7 @@ class HazelcastConfiguration {
     static HazelcastInstance join(Config config, Supplier<MemberNodeContext> contexts, Duration timeout) {
         long start = System.nanoTime();
         while (true) {
-            ProcessShutdown.requireNone();
+            ProcessShutdown.refuseStartIfInProgress();
             MemberNodeContext context = contexts.get();
             try {
                 return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(), context);

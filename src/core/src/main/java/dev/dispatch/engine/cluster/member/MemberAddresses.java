@@ -70,7 +70,7 @@ public class MemberAddresses extends TcpIpConfig {
         getMembers();
         while (!unknown.isEmpty() && System.nanoTime() - start < timeout.toNanos()) {
             LockSupport.parkNanos(LOOKUP_INTERVAL.toNanos());
-            ProcessShutdown.requireNone();
+            ProcessShutdown.refuseStartIfInProgress();
             getMembers();
         }
         if (!unknown.isEmpty() && cluster.discovery() == Discovery.KUBERNETES) {

@@ -44,7 +44,7 @@ public final class MemberConfig {
 
     private MemberConfig() {}
 
-    static Config of(DispatchProperties properties, @Nullable Directory directory) {
+    static Config of(DispatchProperties properties, @Nullable InstanceDirectory directory) {
         SteadyClock.install();
         Cluster cluster = properties.cluster();
         Config config = new Config();

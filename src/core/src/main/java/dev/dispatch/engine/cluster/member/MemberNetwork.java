@@ -39,7 +39,7 @@ public final class MemberNetwork {
      * Uses Hazelcast's advanced network, which has an endpoint for members only. The default endpoint also serves Hazelcast clients. Its
      * connection to a frozen member keeps an I/O thread busy for good, so the live members on that thread would be lost, too.
      */
-    static void configure(Config config, DispatchProperties properties, @Nullable Directory directory) {
+    static void configure(Config config, DispatchProperties properties, @Nullable InstanceDirectory directory) {
         Cluster cluster = properties.cluster();
         AdvancedNetworkConfig network = config.getAdvancedNetworkConfig();
         ServerSocketEndpointConfig endpoint = new ServerSocketEndpointConfig();

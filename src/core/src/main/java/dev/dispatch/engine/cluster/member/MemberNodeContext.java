@@ -35,13 +35,13 @@ final class MemberNodeContext extends DefaultNodeContext {
     private static final String PROBE = "handshake-probe";
 
     private final @Nullable MemberTls tls;
-    private final @Nullable Directory directory;
+    private final @Nullable InstanceDirectory directory;
     private volatile boolean started;
     private volatile boolean refused;
     private volatile boolean incompatible;
     private volatile @Nullable StartRefusedException tlsRefusal;
 
-    MemberNodeContext(@Nullable MemberTls tls, @Nullable Directory directory) {
+    MemberNodeContext(@Nullable MemberTls tls, @Nullable InstanceDirectory directory) {
         this.tls = tls;
         this.directory = directory;
     }
@@ -78,7 +78,7 @@ final class MemberNodeContext extends DefaultNodeContext {
             public void beforeJoin() {
                 super.beforeJoin();
                 if (MemberReset.isEnabled(node.getConfig())) {
-                    node.partitionService.setMigrationInterceptor(new MigrationPublisher(node));
+                    node.partitionService.setMigrationInterceptor(new PartitionTablePublisher(node));
                 }
                 if (directory != null) {
                     directory.publish(node.getLocalMember().getSocketAddress());

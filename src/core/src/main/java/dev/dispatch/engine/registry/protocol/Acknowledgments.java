@@ -8,7 +8,7 @@ import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.core.IExecutorService;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
-import dev.dispatch.engine.roster.Acknowledgment;
+import dev.dispatch.engine.roster.application.Acknowledgment;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

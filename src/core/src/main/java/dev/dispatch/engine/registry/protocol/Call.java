@@ -5,7 +5,7 @@ import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import java.util.Map.Entry;
 import java.util.UUID;
@@ -20,7 +20,7 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
      * What the caller sends. A roster forgets the ids of commands when it is loaded again, and also after some time. It could not deduplicate a
      * copy that arrives after that, so it refuses a copy with another load or an expired deadline.
      *
-     * @param load the {@linkplain SaveLog#load load} that the roster must come from
+     * @param load the {@linkplain SaveLog#loadId load} that the roster must come from
      * @param deadline in the time of the cluster
      * @param since see {@link Permit#since}
      * @param caller the process that gets an {@link Acknowledgment} with the {@code ticket}
@@ -85,8 +85,8 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
                 || !isReady(roster, owner.instances().gate().permit())) {
             return new Reply(Status.NOT_READY, 0, 0, "");
         }
-        if (roster.saves().load() != request.load()) {
-            return new Reply(Status.OTHER_LOAD, 0, roster.saves().load(), "");
+        if (roster.saveLog().loadId() != request.load()) {
+            return new Reply(Status.OTHER_LOAD, 0, roster.saveLog().loadId(), "");
         }
         if (owner.instances().clusterTime() > request.deadline()) {
             return new Reply(Status.REFUSED, 0, 0, "The call has arrived too late");
@@ -104,7 +104,7 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
         if (request.command().isConflict(answer)) {
             return ran(Status.REPLICATED, answer);
         }
-        roster.saves().acknowledge(request.caller(), request.ticket(), request.command()::subjects);
+        roster.saveLog().addWaitingCaller(request.caller(), request.ticket(), request.command()::affectedNames);
         owner.requestSave(request.kind(), entry.getKey());
         return ran(Status.SAVING, answer);
     }

@@ -5,32 +5,32 @@ import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
-import dev.dispatch.engine.history.Survey;
-import dev.dispatch.engine.roster.Acknowledgment;
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Exchange;
-import dev.dispatch.engine.roster.Holds;
-import dev.dispatch.engine.roster.ManualRuns;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.NewDeadline;
-import dev.dispatch.engine.roster.NewWorkers;
+import dev.dispatch.engine.history.RosterOverview;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Receipt;
-import dev.dispatch.engine.roster.Rejection;
-import dev.dispatch.engine.roster.Results;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
 import dev.dispatch.engine.roster.RosterSnapshot;
-import dev.dispatch.engine.roster.SaveLog;
 import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerEntry;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerOrder;
 import dev.dispatch.engine.roster.WorkerQuery;
-import dev.dispatch.engine.roster.WorkerRoster;
-import dev.dispatch.engine.roster.WorkerRosterSnapshot;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Acknowledgment;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.ManualRuns;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.NewDeadline;
+import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.RejectedWorker;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.SaveLog;
+import dev.dispatch.engine.roster.application.TurnHolds;
+import dev.dispatch.engine.roster.application.TurnResults;
+import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.roster.application.WorkerRoster;
+import dev.dispatch.engine.roster.application.WorkerRosterSnapshot;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -50,10 +50,11 @@ public final class ProtocolTypes {
                 roster(new WorkerRoster(), WorkerRosterSnapshot.class, WorkerRoster::extras, WorkerRoster::of),
                 exchange,
                 new CompactType<>(
-                        "dispatch.hand-out",
-                        new WorkerCommand.HandOut(exchange.specimen(), null),
-                        in -> new WorkerCommand.HandOut(Objects.requireNonNull(in.readCompact("command")), null),
-                        (out, handOut) -> out.writeCompact("command", handOut.command())),
+                        "dispatch.exchange-operation",
+                        new WorkerCommand.ExchangeOperation(exchange.specimen(), null),
+                        in -> new WorkerCommand.ExchangeOperation(
+                                Objects.requireNonNull(in.readCompact("command")), null),
+                        (out, operation) -> out.writeCompact("command", operation.command())),
                 new CompactType<>(
                         call.typeName(),
                         new Call(call.specimen()),
@@ -66,9 +67,9 @@ public final class ProtocolTypes {
                 recordType("dispatch.call-reply", Call.Reply.class),
                 recordType("dispatch.find-stored-mark", WorkerCommand.FindStoredMark.class),
                 recordType("dispatch.mark", Mark.class),
-                recordType("dispatch.checkpoint", Checkpoint.class),
+                recordType("dispatch.checkpoint", RosterCheckpoint.class),
                 recordType("dispatch.acknowledgment", Acknowledgment.class),
-                recordType("dispatch.rejection", Rejection.class),
+                recordType("dispatch.rejection", RejectedWorker.class),
                 recordType("dispatch.save-log", SaveLog.Snapshot.class),
                 recordType("dispatch.unsaved-change", SaveLog.Change.class),
                 recordType("dispatch.save-summary", SaveLog.Summary.class),
@@ -76,13 +77,13 @@ public final class ProtocolTypes {
                 recordType("dispatch.take-checkpoint", SaveCommand.TakeCheckpoint.class),
                 recordType("dispatch.record-checkpoint", SaveCommand.RecordCheckpoint.class),
                 recordType("dispatch.compare", SaveCommand.Compare.class),
-                recordType("dispatch.list-rest", SaveCommand.ListRest.class),
+                recordType("dispatch.queue-deferred-changes", SaveCommand.QueueDeferredChanges.class),
                 recordType("dispatch.require-full-save", SaveCommand.RequireFullSave.class),
                 recordType("dispatch.retry-rejected", SaveCommand.RetryRejected.class),
                 recordType("dispatch.unload", SaveCommand.Unload.class),
-                recordType("dispatch.receipt", Receipt.class),
+                recordType("dispatch.receipt", OutboxReceipt.class),
                 recordType("dispatch.entry", WorkerEntry.class),
-                recordType("dispatch.holds", Holds.class),
+                recordType("dispatch.holds", TurnHolds.class),
                 recordType("dispatch.manual-runs", ManualRuns.class),
                 recordType("dispatch.failure", WorkerEntry.Failure.class),
                 recordType("dispatch.attempt", WorkerEntry.Attempt.class),
@@ -92,14 +93,14 @@ public final class ProtocolTypes {
                         in -> Objects.requireNonNull(History.read(in.readString("lines"))),
                         (out, history) -> out.writeString("lines", History.write(history))),
                 recordType("dispatch.filter", WorkerQuery.Filter.class),
-                recordType("dispatch.survey-roster", WorkerCommand.SurveyRoster.class),
-                recordType("dispatch.survey", Survey.class),
+                recordType("dispatch.find-overview", WorkerCommand.FindOverview.class),
+                recordType("dispatch.roster-overview", RosterOverview.class),
                 recordType("dispatch.failure-group", FailureGroup.class),
-                recordType("dispatch.find-ends", WorkerCommand.FindEnds.class),
+                recordType("dispatch.find-recently-ended", WorkerCommand.FindRecentlyEnded.class),
                 recordType("dispatch.new-workers", NewWorkers.class),
                 recordType("dispatch.new-deadline", NewDeadline.class),
                 recordType("dispatch.deadline", WorkerEntry.Deadline.class),
-                recordType("dispatch.turn-results", Results.class),
+                recordType("dispatch.turn-results", TurnResults.class),
                 recordType("dispatch.turn-exchange", Exchange.class),
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
                 update,
@@ -115,7 +116,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),
                 recordType("dispatch.worker-count", WorkerRoster.Count.class),
                 recordType("dispatch.turn-request", Exchange.Request.class),
-                recordType("dispatch.steer-workers", WorkerCommand.SteerWorkers.class));
+                recordType("dispatch.control-workers", WorkerCommand.ControlWorkers.class));
     }
 
     /**
@@ -153,7 +154,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.count-selection", RosterQuery.CountSelection.class),
                 recordType("dispatch.selection-count", WorkerSelection.Count.class),
                 recordType("dispatch.find-worker", RosterQuery.FindWorker.class),
-                recordType("dispatch.worker-lookup", WorkerLookup.class),
+                recordType("dispatch.worker-lookup", WorkerLookupResult.class),
                 recordType("dispatch.worker-query", WorkerQuery.class),
                 recordType("dispatch.select-workers", RosterQuery.SelectWorkers.class),
                 recordType("dispatch.sample-workers", RosterQuery.SampleWorkers.class),

@@ -17,7 +17,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
     R run(Roster roster);
 
     /** The names that a call with this command is about. The call fails if the store rejects one of these workers. */
-    default Predicate<String> subjects() {
+    default Predicate<String> affectedNames() {
         return name -> false;
     }
 
@@ -51,7 +51,7 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         }
 
         @Override
-        public Predicate<String> subjects() {
+        public Predicate<String> affectedNames() {
             return selection.selectsName();
         }
     }

@@ -3,7 +3,7 @@ package dev.dispatch.engine.registry.protocol;
 import com.hazelcast.core.ReadOnly;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.WorkerLookup;
+import dev.dispatch.engine.roster.WorkerLookupResult;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -30,9 +30,9 @@ public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
     }
 
     /** Looks up a worker by name. */
-    record FindWorker(String name) implements RosterQuery<WorkerLookup> {
+    record FindWorker(String name) implements RosterQuery<WorkerLookupResult> {
         @Override
-        public WorkerLookup run(Roster roster) {
+        public WorkerLookupResult run(Roster roster) {
             return roster.lookUp(name);
         }
     }

@@ -2,12 +2,12 @@ package dev.dispatch.engine.registry.protocol;
 
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.roster.Checkpoint;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.Rejection;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.SaveLog;
-import dev.dispatch.engine.roster.WorkerRoster;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.RejectedWorker;
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.SaveLog;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.List;
 import java.util.Map.Entry;
 import org.jspecify.annotations.Nullable;
@@ -32,25 +32,25 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
     }
 
     /** Begins a save. The backups replay this command, so the answer has a mark that they have confirmed. */
-    record TakeCheckpoint(List<Rejection> rejections) implements SaveCommand<Checkpoint> {
+    record TakeCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<RosterCheckpoint> {
         @Override
-        public @Nullable Checkpoint run(WorkerRoster roster) {
-            roster.saves().reject(rejections);
+        public @Nullable RosterCheckpoint run(WorkerRoster roster) {
+            roster.saveLog().reject(rejections);
             return roster.checkpoint();
         }
 
         @Override
-        public EntryProcessor<Integer, Roster, @Nullable Checkpoint> getBackupProcessor() {
+        public EntryProcessor<Integer, Roster, @Nullable RosterCheckpoint> getBackupProcessor() {
             return new RecordCheckpoint(rejections);
         }
     }
 
     /** A {@link TakeCheckpoint} at a backup, which needs the mark but not the workers. */
-    record RecordCheckpoint(List<Rejection> rejections) implements SaveCommand<Checkpoint> {
+    record RecordCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<RosterCheckpoint> {
         @Override
-        public @Nullable Checkpoint run(WorkerRoster roster) {
-            roster.saves().reject(rejections);
-            roster.saves().recordCheckpoint();
+        public @Nullable RosterCheckpoint run(WorkerRoster roster) {
+            roster.saveLog().reject(rejections);
+            roster.saveLog().recordCheckpoint();
             return null;
         }
     }
@@ -63,11 +63,11 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         }
     }
 
-    /** See {@link WorkerRoster#listRest}. */
-    record ListRest() implements SaveCommand<SaveLog.Summary> {
+    /** See {@link WorkerRoster#queueDeferredChanges}. */
+    record QueueDeferredChanges() implements SaveCommand<SaveLog.Summary> {
         @Override
         public SaveLog.Summary run(WorkerRoster roster) {
-            roster.listRest();
+            roster.queueDeferredChanges();
             return roster.summary();
         }
     }
@@ -76,7 +76,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
     record RequireFullSave() implements SaveCommand<Boolean> {
         @Override
         public Boolean run(WorkerRoster roster) {
-            roster.saves().requireFullSave();
+            roster.saveLog().requireFullSave();
             return true;
         }
     }
@@ -85,7 +85,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
     record RetryRejected() implements SaveCommand<Boolean> {
         @Override
         public Boolean run(WorkerRoster roster) {
-            roster.saves().retryRejected(roster);
+            roster.saveLog().retryRejected(roster);
             return true;
         }
     }
@@ -95,7 +95,7 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         @Override
         public Boolean process(Entry<Integer, @Nullable Roster> entry) {
             if (entry.getValue() instanceof WorkerRoster roster
-                    && roster.saves().load() == load) {
+                    && roster.saveLog().loadId() == load) {
                 roster.discard();
                 entry.setValue(null);
             }

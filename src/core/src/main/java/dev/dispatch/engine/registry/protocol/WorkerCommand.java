@@ -4,16 +4,16 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.member.MemberConfig;
-import dev.dispatch.engine.history.Survey;
-import dev.dispatch.engine.roster.Exchange;
-import dev.dispatch.engine.roster.Mark;
-import dev.dispatch.engine.roster.NewDeadline;
-import dev.dispatch.engine.roster.NewWorkers;
+import dev.dispatch.engine.history.RosterOverview;
 import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerEntry.Deadline;
-import dev.dispatch.engine.roster.WorkerRoster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.NewDeadline;
+import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map.Entry;
@@ -66,7 +66,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
 
         @Override
-        public Predicate<String> subjects() {
+        public Predicate<String> affectedNames() {
             Set<String> names = new HashSet<>();
             workers.forEach(worker -> names.add(worker.name()));
             return names::contains;
@@ -103,13 +103,13 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
 
         @Override
-        public Predicate<String> subjects() {
+        public Predicate<String> affectedNames() {
             return name::equals;
         }
 
         @Override
         public boolean isConflict(Integer answer) {
-            return answer != WorkerRoster.Update.MADE.ordinal();
+            return answer != WorkerRoster.UpdateResult.MADE.ordinal();
         }
 
         @Override
@@ -147,7 +147,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     record FindStoredMark() implements RosterQuery<Mark> {
         @Override
         public Mark run(Roster roster) {
-            return ((WorkerRoster) roster).saves().stored();
+            return ((WorkerRoster) roster).saveLog().storedMark();
         }
     }
 
@@ -158,32 +158,32 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
-    record SurveyRoster(long now) implements RosterQuery<Survey> {
+    record FindOverview(long now) implements RosterQuery<RosterOverview> {
         @Override
-        public Survey run(Roster roster) {
-            return ((WorkerRoster) roster).survey(now);
+        public RosterOverview run(Roster roster) {
+            return ((WorkerRoster) roster).overview(now);
         }
     }
 
-    /** See {@link WorkerRoster#ends}. */
-    record FindEnds(String search) implements RosterQuery<Roster.Slice> {
+    /** See {@link WorkerRoster#recentlyEnded}. */
+    record FindRecentlyEnded(String search) implements RosterQuery<Roster.Slice> {
         @Override
         public Roster.Slice run(Roster roster) {
-            List<WorkerSnapshot> ends = ((WorkerRoster) roster).ends(search);
+            List<WorkerSnapshot> ends = ((WorkerRoster) roster).recentlyEnded(search);
             return new Roster.Slice(ends.size(), 0, ends);
         }
     }
 
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
-    record SteerWorkers(UUID command, WorkerSelection selection, WorkerRoster.Steering steering, long now)
+    record ControlWorkers(UUID command, WorkerSelection selection, WorkerRoster.Control steering, long now)
             implements WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.steer(command, selection, steering, now);
+            return roster.control(command, selection, steering, now);
         }
 
         @Override
-        public Predicate<String> subjects() {
+        public Predicate<String> affectedNames() {
             return selection.selectsName();
         }
     }
@@ -212,14 +212,15 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
      * The operation that carries an exchange to the owner of a roster. It hands out turns only if it runs in the
      * sender's process, so the due workers are never serialized. Backups replay it as {@link ExchangeTurns}.
      */
-    final class HandOut implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
+    final class ExchangeOperation
+            implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
         private static final long serialVersionUID = 1;
 
         private final transient Exchange.@Nullable Watcher watcher;
         private transient volatile ExchangeTurns command;
         private transient volatile Exchange.@Nullable Answer answer;
 
-        public HandOut(ExchangeTurns command, Exchange.@Nullable Watcher watcher) {
+        public ExchangeOperation(ExchangeTurns command, Exchange.@Nullable Watcher watcher) {
             this.command = command;
             this.watcher = watcher;
         }
@@ -232,7 +233,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         public void setHazelcastInstance(HazelcastInstance hazelcast) {
             String process = hazelcast.getCluster().getLocalMember().getAttribute(MemberConfig.PROCESS);
             if (!command.exchange().process().toString().equals(process)) {
-                command = new ExchangeTurns(command.exchange().fromElsewhere(), command.creates());
+                command = new ExchangeTurns(command.exchange().withoutRequest(), command.creates());
             }
         }
 

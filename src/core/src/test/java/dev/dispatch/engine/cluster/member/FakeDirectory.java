@@ -6,7 +6,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Rows in memory. */
 public record FakeDirectory(List<InetSocketAddress> rows, List<String> databaseHosts, boolean hasOtherHosts)
-        implements Directory {
+        implements InstanceDirectory {
     public FakeDirectory() {
         this(new CopyOnWriteArrayList<>(), List.of(), false);
     }

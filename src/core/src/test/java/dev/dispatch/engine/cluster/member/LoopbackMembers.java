@@ -38,7 +38,7 @@ final class LoopbackMembers implements AfterEachCallback {
     }
 
     /** The configuration of a member with a member list. */
-    Config listed(Map<String, String> settings, Directory directory) {
+    Config listed(Map<String, String> settings, InstanceDirectory directory) {
         Config config = MemberConfig.of(properties(settings), directory);
         MemberReset.enable(config);
         return config;
@@ -69,7 +69,7 @@ final class LoopbackMembers implements AfterEachCallback {
         return start(config, null, null);
     }
 
-    HazelcastInstance start(Config config, @Nullable MemberTls tls, @Nullable Directory directory) {
+    HazelcastInstance start(Config config, @Nullable MemberTls tls, @Nullable InstanceDirectory directory) {
         HazelcastInstance member =
                 HazelcastConfiguration.join(config, () -> new MemberNodeContext(tls, directory), Duration.ZERO);
         started.add(member);

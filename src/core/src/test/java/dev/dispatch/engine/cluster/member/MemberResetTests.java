@@ -55,7 +55,7 @@ class MemberResetTests {
     void schemasAndListenersOutliveRepeatedResets() {
         HazelcastInstance listed = startApart();
         HazelcastInstance member = startApart();
-        CompactType.announce(member);
+        CompactType.replicateSchemas(member);
         MigrationListener migrations = Mockito.mock();
         MembershipListener membership = Mockito.mock();
         member.getPartitionService().addMigrationListener(migrations);
@@ -189,13 +189,13 @@ class MemberResetTests {
         return start(config(rows), rows);
     }
 
-    private Config config(Directory rows) {
+    private Config config(InstanceDirectory rows) {
         Config config = members.listed(Map.of("dispatch.cluster.discovery", "database"), rows);
         CompactType.register(config, List.of(RecordCodec.recordType("test.note", Note.class)));
         return config;
     }
 
-    private HazelcastInstance start(Config config, Directory rows) {
+    private HazelcastInstance start(Config config, InstanceDirectory rows) {
         return members.start(config, MemberTls.ofSecret(rows.secret(), "database"), rows);
     }
 

@@ -1,0 +1,118 @@
+package dev.dispatch.engine.outbox;
+
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.StoreJdbcTemplate;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.Types;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.SqlParameterValue;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+
+/**
+ * Inserts rows into {@code dispatch_outbox}, in the transactions of the application. {@link OutboxTable} reads them.
+ * Thread-safe.
+ */
+public final class OutboxInserter {
+
+    private static final String INSERT = """
+            INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule, trace) \
+            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+
+    private final Database store;
+    private final BoundConnection boundConnection;
+    private final JdbcTemplate jdbc;
+
+    public OutboxInserter(Database store, DataSource application) {
+        this.store = store;
+        // A transaction manager binds its connection to the target of this proxy
+        DataSource target = application instanceof TransactionAwareDataSourceProxy proxy
+                ? Objects.requireNonNull(proxy.getTargetDataSource())
+                : application;
+        this.jdbc = new JdbcTemplate(target);
+        this.boundConnection = new BoundConnection(target);
+    }
+
+    BoundConnection boundConnection() {
+        return boundConnection;
+    }
+
+    /** Writes a row in the transaction of this thread. */
+    public void add(OutboxRow row) {
+        add(jdbc, row);
+    }
+
+    /** Writes and commits a row on the connection of this thread, whose transaction has ended. */
+    void addAndCommit(OutboxRow row) {
+        jdbc.execute((ConnectionCallback<Connection>) connection -> {
+            add(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), row);
+            if (!connection.getAutoCommit()) {
+                connection.commit();
+            }
+            return connection;
+        });
+    }
+
+    /**
+     * Writes and commits a row if the outbox has earlier rows of the same worker, and returns whether it did. A thread without a
+     * transaction calls this, so that its change does not overtake those rows.
+     */
+    public boolean addBehindOthers(OutboxRow row) {
+        if (!hasOthers(row)) {
+            return false;
+        }
+        if (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction()) {
+            addAndCommit(row); // a second connection could wait for this one
+            return true;
+        }
+        try {
+            synchronized (this) {
+                return store.write(own -> add(own, row)) > 0;
+            }
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(e.getMessage() + "; the change may or may not have been made", e);
+        }
+    }
+
+    private boolean hasOthers(OutboxRow row) {
+        String select = qualify("SELECT count(*) FROM dispatch_outbox WHERE kind = ? AND name = ?");
+        return jdbc.execute((Connection connection) -> {
+            JdbcTemplate primary = new StoreJdbcTemplate(connection, sql -> sql);
+            Long others =
+                    primary.queryForObject(select, Long.class, row.roster().kind(), row.name());
+            return !Objects.equals(others, 0L);
+        });
+    }
+
+    private String qualify(String sql) {
+        try {
+            return store.qualify(sql);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private int add(JdbcTemplate jdbc, OutboxRow row) {
+        NewWorker worker = row.worker();
+        byte[] state = worker == null ? new byte[0] : worker.state();
+        return jdbc.update(
+                qualify(INSERT),
+                row.roster().kind(),
+                row.roster().key(),
+                row.name(),
+                row.operation().name(),
+                row.createdAt(),
+                new SqlParameterValue(
+                        Types.VARCHAR, state.length == 0 ? null : new String(state, StandardCharsets.UTF_8)),
+                worker == null ? 0 : worker.next().at(),
+                worker == null ? 0 : worker.next().schedule(),
+                new SqlParameterValue(Types.VARCHAR, worker == null ? null : worker.trace()));
+    }
+}

@@ -1,0 +1,62 @@
+package dev.dispatch.engine.roster.application;
+
+import dev.dispatch.engine.roster.application.WorkerEntry.Failure;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * Finds a worker whose turn crashes its instance. Dispatch cannot tell which turn has caused a crash, so it counts the
+ * crash for every worker that was running there.
+ *
+ * <ol>
+ *   <li>After the first crash, the turn runs again at once.
+ *   <li>After the second crash in a row, the worker is a suspect. It waits until the lost instances can have restarted.
+ *       Each instance then runs one suspect at a time.
+ *   <li>After the third crash in a row, the worker is paused.
+ * </ol>
+ */
+final class CrashSuspicion {
+    static final int CRASHES_OF_A_SUSPECT = 2;
+
+    private static final long RESTART_MILLIS = 10_000;
+
+    /** The processes that have announced a graceful stop. Their loss is not a crash. */
+    private final Set<UUID> stopping = new TreeSet<>();
+
+    /** Adds the consequences of a crash to the next entry of a running worker. */
+    static void countCrash(WorkerEntry entry, EntryBuilder next, long now) {
+        next.crashes = entry.crashes() + 1;
+        if (entry.isSuspect()) {
+            String reason = "Paused, as an instance ended or ran out of memory during this turn, " + next.crashes
+                    + " times in a row";
+            next.paused = true;
+            next.failure = Failure.ofRunningAttempt(entry, reason, 0, now);
+        } else if (next.crashes == CRASHES_OF_A_SUSPECT) {
+            next.holds = entry.holds().forRestart(now + RESTART_MILLIS);
+        }
+    }
+
+    static void clear(EntryBuilder next) {
+        next.crashes = 0;
+        next.holds = next.holds.forRestart(0);
+    }
+
+    void expectStop(UUID process) {
+        stopping.add(process);
+    }
+
+    boolean hasCrashed(UUID lostProcess) {
+        return !stopping.contains(lostProcess);
+    }
+
+    /** Forgets the processes that have left the cluster. Their attempts must have been ended before. */
+    void retain(Set<UUID> processes) {
+        stopping.retainAll(processes);
+    }
+
+    List<UUID> stopping() {
+        return List.copyOf(stopping);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.dispatch.engine.roster.application;
+
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.application.Exchange.Answer;
+import dev.dispatch.engine.roster.application.Exchange.Request;
+import dev.dispatch.engine.roster.application.Exchange.Watcher;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Executes an {@link Exchange}: records where the roster lives, ends the attempts that are over, and hands out due turns. */
+final class ExchangeHandler {
+    private final Roster roster;
+    private final RunningAttempts attempts;
+    private final DueTurns dueTurns;
+    private final OutboxHandler outbox;
+    private final VersionClock versions;
+    private final TurnLoopNotifier home;
+
+    /** The first token of the latest exchange of each process. An older exchange can arrive late, and must change nothing. */
+    private final Map<UUID, Long> latestTokens = new TreeMap<>();
+
+    ExchangeHandler(
+            Roster roster,
+            RunningAttempts attempts,
+            DueTurns dueTurns,
+            OutboxHandler outbox,
+            VersionClock versions,
+            TurnLoopNotifier home) {
+        this.roster = roster;
+        this.attempts = attempts;
+        this.dueTurns = dueTurns;
+        this.outbox = outbox;
+        this.versions = versions;
+        this.home = home;
+    }
+
+    Answer execute(Exchange exchange, @Nullable Watcher watcher) {
+        if (latestTokens.getOrDefault(exchange.process(), Long.MIN_VALUE) >= exchange.firstToken()) {
+            return new Answer(new long[0]);
+        }
+        Request request = exchange.request();
+        if (request != null) {
+            latestTokens.keySet().retainAll(request.processes());
+        }
+        latestTokens.put(exchange.process(), exchange.firstToken());
+        roster.expire(exchange.now());
+        // A former home only delivers its last results
+        return request == null ? new Answer(attempts.reconcile(exchange)) : executeAtHome(exchange, request, watcher);
+    }
+
+    private Answer executeAtHome(Exchange exchange, Request request, @Nullable Watcher watcher) {
+        UUID member = exchange.here().centerId();
+        boolean wasWatched = roster.isServedBy(member);
+        if (!roster.isAt(member)) {
+            home.announceReplacement();
+            roster.moveTo(exchange.here(), null);
+            outbox.startTimeouts(exchange.now());
+        }
+        versions.setInMinority(request.isInMinority());
+
+        home.detach(); // the answer has the next deadline, so the changes below need no announcement
+        long[] revoked = attempts.reconcile(exchange);
+        Answer answer = dueTurns.handOut(exchange, request, revoked);
+        home.attach(watcher, answer.nextTurnAt());
+
+        if (watcher != null && !wasWatched) {
+            attempts.withdrawPaused();
+        }
+        return answer;
+    }
+
+    void merge(ExchangeHandler side) {
+        side.latestTokens.forEach((process, token) -> latestTokens.merge(process, token, Math::max));
+    }
+
+    UUID[] processes() {
+        return latestTokens.keySet().toArray(UUID[]::new);
+    }
+
+    long[] latestTokens() {
+        return latestTokens.values().stream().mapToLong(Long::longValue).toArray();
+    }
+
+    void restore(WorkerRosterSnapshot snapshot) {
+        for (int i = 0; i < snapshot.processes().length; i++) {
+            latestTokens.put(snapshot.processes()[i], snapshot.latestTokens()[i]);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package dev.dispatch.engine.roster.application;
+
+import dev.dispatch.engine.roster.OutboxReceipt;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.table.NameIndex;
+import java.util.function.BooleanSupplier;
+
+/** Applies each row of the outbox to a roster once, and keeps a worker's next turn from overtaking its waiting rows. */
+final class OutboxHandler {
+    /** The longest time for which a turn waits for rows of the outbox, such as while the database is away. */
+    private static final long TIMEOUT_MILLIS = 60_000;
+
+    /** The end of a hold whose timeout has not started yet; see {@link #startTimeouts}. */
+    private static final long UNTIL_FIRST_EXCHANGE = Roster.NEVER - 1;
+
+    private final EntryColumns workers;
+    private final WorkerLifecycle lifecycle;
+    private final ChangeTracker changes;
+
+    OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes) {
+        this.workers = workers;
+        this.lifecycle = lifecycle;
+        this.changes = changes;
+    }
+
+    /** See {@link WorkerRoster#applyOutboxRow}. */
+    boolean apply(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
+        SaveLog log = changes.log();
+        if (!log.storedMark().equals(from)) {
+            return false;
+        }
+        boolean wasApplied = log.hasReceipt(row);
+        boolean isApplied = wasApplied || change.getAsBoolean();
+        if (isApplied && !wasApplied) {
+            log.addReceipt(row);
+        }
+        hold(row.name(), isApplied && !isFollowed ? 0 : now + TIMEOUT_MILLIS);
+        return isApplied;
+    }
+
+    void holdAfterLoad(String name) {
+        hold(name, UNTIL_FIRST_EXCHANGE);
+    }
+
+    /**
+     * Starts the timeouts of the holds that a load has set. They cannot start with the load, because the cluster may then
+     * have too few instances to apply rows for a long time.
+     */
+    void startTimeouts(long now) {
+        for (int slot = 0; slot < workers.size(); slot++) {
+            if (workers.entry(slot).holds().outbox() == UNTIL_FIRST_EXCHANGE) {
+                hold(workers.name[slot], now + TIMEOUT_MILLIS);
+            }
+        }
+    }
+
+    private void hold(String name, long until) {
+        int slot = workers.find(name);
+        if (slot != NameIndex.ABSENT) {
+            WorkerEntry entry = workers.entry(slot);
+            lifecycle.hold(slot, entry, entry.holds().forOutbox(until));
+        }
+    }
+}

@@ -1,0 +1,311 @@
+package dev.dispatch.engine.roster.application;
+
+import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.ENDED;
+import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.FAILING;
+import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.PAUSED;
+import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.PAUSING;
+import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.RUNNING;
+import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.WAITING;
+
+import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.Tombstone;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.WorkerEntry.Attempt;
+import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
+import dev.dispatch.engine.roster.application.WorkerEntry.Failure;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The state machine of a worker. Each {@link Event} has one method here, and no other code changes a worker. Only a load
+ * and a merge bypass this class, because they copy whole workers.
+ *
+ * <pre>{@code
+ *                       begin               finish
+ * enlist --> WAITING ----------> RUNNING ----------> ENDED <-- terminate, in any phase
+ *             |  ^   <----------  |   ^
+ *             |  |     complete   |   |
+ *       pause |  | resume    fail |   | begin, after the backoff
+ *             v  |                v   |
+ *            PAUSED              FAILING
+ * }</pre>
+ *
+ * <p>The diagram shows the common transitions, and {@link Event} lists all of them. A method that takes an entry expects
+ * the present entry of that slot.
+ */
+final class WorkerLifecycle {
+
+    /** Where a worker is in its life. The phase is derived from the entry, so the two cannot disagree. */
+    enum Phase {
+        /** The worker waits for its next turn. */
+        WAITING,
+        /** An instance has taken an attempt of the turn, and has not reported its result yet. */
+        RUNNING,
+        /** The last attempt has failed, and the worker waits for the retry. */
+        FAILING,
+        /** The worker was paused while it was running. The result of that attempt still counts. */
+        PAUSING,
+        /** No attempt begins until the worker is resumed. */
+        PAUSED,
+        /** The worker has finished or was terminated. It has a tombstone instead of an entry. */
+        ENDED;
+
+        static Phase of(WorkerEntry entry) {
+            if (entry.attempt() != null) {
+                return entry.paused() ? PAUSING : RUNNING;
+            }
+            if (entry.paused()) {
+                return PAUSED;
+            }
+            return entry.isFailing() ? FAILING : WAITING;
+        }
+    }
+
+    /** What can happen to a worker, with the phases before and after. An event without {@code to} keeps the phase. */
+    @SuppressWarnings("ImmutableEnumChecker") // the sets are private, and never change
+    enum Event {
+        BEGIN(from(WAITING, FAILING), to(RUNNING)),
+        COMPLETE(from(RUNNING, PAUSING), to(WAITING, PAUSED)),
+        FAIL(from(RUNNING, PAUSING), to(FAILING, PAUSED)),
+        FINISH(from(RUNNING, PAUSING), to(ENDED)),
+        CRASH(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
+        ABANDON(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
+        UPDATE(from(WAITING, FAILING, PAUSED), to(WAITING, PAUSED)),
+        RESCHEDULE(from(WAITING, FAILING, PAUSED)),
+        RUN_NOW(from(WAITING, FAILING, RUNNING)),
+        PAUSE(living(), to(PAUSED, PAUSING)),
+        RESUME(living(), to(WAITING, FAILING, RUNNING)),
+        HOLD(living()),
+        TERMINATE(living(), to(ENDED));
+
+        private final Set<Phase> from;
+        private final Set<Phase> to;
+
+        Event(Set<Phase> from) {
+            this(from, Set.of());
+        }
+
+        Event(Set<Phase> from, Set<Phase> to) {
+            this.from = from;
+            this.to = to;
+        }
+
+        boolean isAllowedFor(WorkerEntry entry) {
+            return from.contains(Phase.of(entry));
+        }
+
+        private void check(WorkerEntry entry, Phase after) {
+            Phase before = Phase.of(entry);
+            if (!from.contains(before) || !(to.isEmpty() ? after == before : to.contains(after))) {
+                throw new IllegalStateException("%s cannot lead from %s to %s".formatted(this, before, after));
+            }
+        }
+
+        private static Set<Phase> from(Phase first, Phase... others) {
+            return EnumSet.of(first, others);
+        }
+
+        private static Set<Phase> to(Phase first, Phase... others) {
+            return EnumSet.of(first, others);
+        }
+
+        private static Set<Phase> living() {
+            return EnumSet.complementOf(EnumSet.of(ENDED));
+        }
+    }
+
+    private final Roster roster;
+    private final EntryColumns workers;
+    private final ChangeTracker changes;
+    private final VersionClock versions;
+    private final CallerTraces traces;
+
+    WorkerLifecycle(
+            Roster roster, EntryColumns workers, ChangeTracker changes, VersionClock versions, CallerTraces traces) {
+        this.roster = roster;
+        this.workers = workers;
+        this.changes = changes;
+        this.versions = versions;
+        this.traces = traces;
+    }
+
+    /** Creates a waiting worker, which the caller adds to the roster. */
+    WorkerSnapshot enlist(NewWorker worker, long enlistedAt, long now) {
+        traces.add(worker);
+        WorkerEntry entry = new WorkerEntry(worker.state(), worker.next(), now);
+        return new WorkerSnapshot(
+                worker.name(), entry, enlistedAt, 0, worker.next().at(), 0, null);
+    }
+
+    /** Gives an attempt to the sender of an exchange. The store keeps no attempts, so the mark stays. */
+    void begin(int slot, WorkerEntry entry, long token, Exchange exchange) {
+        long dueAt = workers.nextTurnAt[slot];
+        long turnKey = Mark.mix(Mark.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.edit());
+        String trace = traces.find(workers.name[slot]);
+        EntryBuilder next = new EntryBuilder(entry);
+        next.attempt = new Attempt(token, turnKey, exchange.process(), exchange.host(), dueAt, exchange.now(), trace);
+        next.holds = TurnHolds.NONE; // all have expired
+        transition(Event.BEGIN, slot, entry, next.build(), dueAt);
+    }
+
+    /** Commits a successful turn. For {@code mustSave}, see {@link ChangeTracker#attemptEnded}. */
+    void complete(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
+        long scheduledAt = result.next().at();
+        long dueAt = entry.runs().addsTurn() ? Math.min(now, scheduledAt) : scheduledAt;
+        commitTurn(slot, entry, result, dueAt, now);
+        changes.attemptEnded(slot, entry, mustSave);
+    }
+
+    /** Commits the last turn, and removes the worker. */
+    void finish(int slot, WorkerEntry entry, TurnResult result, long now) {
+        Event.FINISH.check(entry, ENDED);
+        commitTurn(slot, entry, result, Roster.NEVER, now);
+        changes.saveLater(slot);
+        remove(slot, Tombstone.Cause.FALLEN, now);
+    }
+
+    private void commitTurn(int slot, WorkerEntry entry, TurnResult result, long dueAt, long now) {
+        EntryBuilder next = afterResult(entry, result, now);
+        next.state = Objects.requireNonNullElse(result.state(), entry.state());
+        next.lastDueAt = entry.turnDueAt(entry.runningAttempt().dueAt());
+        next.runs = ManualRuns.NONE;
+        next.failure = Failure.resolved(entry.failure());
+        next.setSchedule(result.next());
+        transition(Event.COMPLETE, slot, entry, next.build(), dueAt);
+        workers.turns[slot]++;
+        traces.remove(result.name());
+    }
+
+    /** Schedules the retry of a failed attempt. The result has its time, which {@code turn.RetryBackoff} has computed. */
+    void fail(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
+        EntryBuilder next = afterResult(entry, result, now);
+        next.failure = Failure.ofRunningAttempt(entry, result.failure(), result.cause(), now);
+        long retryAt = result.next().at();
+        if (entry.runs().retriesAtOnce()) {
+            retryAt = Math.min(now, retryAt);
+            next.runs = entry.runs().withEarlyRetry();
+        }
+        transition(Event.FAIL, slot, entry, next.build(), retryAt);
+        changes.attemptEnded(slot, entry, mustSave);
+    }
+
+    private EntryBuilder afterResult(WorkerEntry entry, TurnResult result, long now) {
+        EntryBuilder next = nextVersion(entry, now);
+        next.attempt = null;
+        next.tookMillis = result.tookMillis();
+        next.crashes = 0;
+        next.history = result.historyLine(entry.runningAttempt()).after(entry.history(), workers.historyDetail());
+        return next;
+    }
+
+    /** Ends an attempt whose process has crashed or run out of memory. {@link CrashSuspicion} may hold or pause the worker. */
+    void crash(int slot, WorkerEntry entry, long now) {
+        Attempt attempt = entry.runningAttempt();
+        EntryBuilder next = nextVersion(entry, now);
+        next.attempt = null;
+        next.history = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.host(), null, null)
+                .after(entry.history(), workers.historyDetail());
+        CrashSuspicion.countCrash(entry, next, now);
+        transition(Event.CRASH, slot, entry, next.build(), attempt.dueAt());
+        if (entry.isSuspect()) {
+            changes.save(slot); // the worker is paused now, which must survive a restart
+        } else {
+            changes.saveLater(slot);
+        }
+    }
+
+    /** Forgets an attempt that will have no result, such as after a graceful stop. The turn is due again. */
+    void abandon(int slot, WorkerEntry entry) {
+        EntryBuilder next = new EntryBuilder(entry);
+        next.attempt = null;
+        transition(
+                Event.ABANDON, slot, entry, next.build(), entry.runningAttempt().dueAt());
+        changes.saveLater(slot);
+    }
+
+    /** Replaces the state, and resets the backoff. Unless the new state is equal, the turn gets another id. */
+    void update(int slot, WorkerEntry entry, byte[] state, boolean isEqual, Deadline deadline, long now) {
+        EntryBuilder next = nextVersion(entry, now);
+        next.state = state;
+        next.edit = isEqual || Arrays.equals(entry.state(), state) ? entry.edit() : entry.checksumWith(state);
+        next.holds = entry.holds().forUpdate(0);
+        next.runs = entry.runs().afterUpdate(deadline.at() <= now);
+        next.failure = Failure.resolved(entry.failure());
+        next.setSchedule(deadline);
+        long dueAt = entry.runs().addsTurn() ? Math.min(now, deadline.at()) : deadline.at();
+        transition(Event.UPDATE, slot, entry, next.build(), dueAt);
+        changes.stateReplaced(slot);
+    }
+
+    /** Applies a schedule that a deploy has changed. Keeps the version, so that any other change wins a merge. */
+    void reschedule(int slot, WorkerEntry entry, Deadline deadline) {
+        EntryBuilder next = new EntryBuilder(entry);
+        next.setSchedule(deadline);
+        transition(Event.RESCHEDULE, slot, entry, next.build(), deadline.at());
+        changes.save(slot);
+    }
+
+    /** Makes the next attempt due now. A running worker takes one more turn afterwards. */
+    void runNow(int slot, WorkerEntry entry, long now) {
+        EntryBuilder next = nextVersion(entry, now);
+        long dueAt = workers.nextTurnAt[slot];
+        if (Phase.of(entry) == RUNNING) {
+            next.runs = entry.runs().duringAttempt();
+        } else if (now < dueAt) {
+            dueAt = now;
+            next.runs = entry.isFailing() ? entry.runs().withEarlyRetry() : entry.runs();
+        }
+        transition(Event.RUN_NOW, slot, entry, next.build(), dueAt);
+        changes.save(slot);
+    }
+
+    void pause(int slot, WorkerEntry entry, long now) {
+        EntryBuilder next = nextVersion(entry, now);
+        next.paused = true;
+        transition(Event.PAUSE, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        changes.save(slot);
+    }
+
+    /** Ends a pause. A worker that was paused is no longer suspected of crashes. */
+    void resume(int slot, WorkerEntry entry, long now) {
+        EntryBuilder next = nextVersion(entry, now);
+        if (entry.paused()) {
+            next.paused = false;
+            CrashSuspicion.clear(next);
+        }
+        transition(Event.RESUME, slot, entry, next.build(), workers.nextTurnAt[slot]);
+        changes.save(slot);
+    }
+
+    /** Sets the holds that delay the next attempt. The store keeps no holds, so the mark stays. */
+    void hold(int slot, WorkerEntry entry, TurnHolds holds) {
+        EntryBuilder next = new EntryBuilder(entry);
+        next.holds = holds;
+        transition(Event.HOLD, slot, entry, next.build(), workers.nextTurnAt[slot]);
+    }
+
+    void terminate(int slot, WorkerEntry entry, long now) {
+        Event.TERMINATE.check(entry, ENDED);
+        traces.remove(workers.name[slot]);
+        remove(slot, Tombstone.Cause.TERMINATED, now);
+    }
+
+    private EntryBuilder nextVersion(WorkerEntry entry, long now) {
+        EntryBuilder next = new EntryBuilder(entry);
+        next.version = versions.after(entry.version(), now);
+        return next;
+    }
+
+    private void transition(Event event, int slot, WorkerEntry before, WorkerEntry after, long dueAt) {
+        event.check(before, Phase.of(after));
+        workers.nextTurnAt[slot] = dueAt;
+        workers.set(slot, after);
+    }
+
+    private void remove(int slot, Tombstone.Cause cause, long now) {
+        roster.end(slot, cause, Math.max(now, workers.enlistedAt[slot]));
+    }
+}

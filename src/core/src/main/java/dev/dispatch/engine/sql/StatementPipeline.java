@@ -1,0 +1,100 @@
+package dev.dispatch.engine.sql;
+
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.PreparedStatementCallback;
+
+/** Queues statements. PostgreSQL gets them in one round trip, other databases one by one. Not thread-safe. */
+public final class StatementPipeline {
+    /** A parameter that is an array of this SQL type. */
+    record ArrayValue(String type, List<? extends @Nullable Object> elements) {}
+
+    private record Queued(String sql, List<?> parameters, LongConsumer result) {}
+
+    private final JdbcTemplate jdbc;
+    private final boolean joinsStatements;
+    private final List<Queued> queue = new ArrayList<>();
+
+    public StatementPipeline(Dialect dialect, JdbcTemplate jdbc) {
+        this.jdbc = jdbc;
+        this.joinsStatements = dialect == Dialect.POSTGRESQL;
+    }
+
+    void add(String sql) {
+        add(sql, List.of(), count -> {});
+    }
+
+    /** By the next {@link #flush}, {@code result} gets the number of changed rows. Of a query, it gets the first column of each row. */
+    public void add(String sql, List<?> parameters, LongConsumer result) {
+        queue.add(new Queued(sql, parameters, result));
+        if (!joinsStatements) {
+            flush();
+        }
+    }
+
+    /** Flushes, and returns the template for a statement that runs at once. */
+    public JdbcTemplate jdbc() {
+        flush();
+        return jdbc;
+    }
+
+    /** Runs the queued statements. */
+    public void flush() {
+        if (queue.isEmpty()) {
+            return;
+        }
+        List<Queued> sent = List.copyOf(queue);
+        queue.clear();
+        String sql = sent.stream().map(Queued::sql).collect(Collectors.joining(";"));
+        jdbc.execute(sql, (PreparedStatementCallback<PreparedStatement>) statement -> {
+            bind(statement, sent);
+            if (!joinsStatements && !sql.startsWith("SELECT ")) {
+                // For execute(), the driver of MySQL would first ask the server whether the session may write
+                sent.get(0).result().accept(statement.executeUpdate());
+                return statement;
+            }
+            for (int index = 0; index < sent.size(); index++) {
+                boolean hasRows = index == 0 ? statement.execute() : statement.getMoreResults();
+                report(statement, hasRows, sent.get(index).result());
+            }
+            return statement;
+        });
+    }
+
+    private static void bind(PreparedStatement statement, List<Queued> sent) throws SQLException {
+        int index = 0;
+        for (Queued each : sent) {
+            for (Object value : each.parameters()) {
+                if (value instanceof ArrayValue array) {
+                    statement.setArray(
+                            ++index,
+                            statement
+                                    .getConnection()
+                                    .createArrayOf(
+                                            array.type(), array.elements().toArray()));
+                } else {
+                    statement.setObject(++index, value);
+                }
+            }
+        }
+    }
+
+    private static void report(PreparedStatement statement, boolean hasRows, LongConsumer result) throws SQLException {
+        if (!hasRows) {
+            result.accept(statement.getUpdateCount());
+            return;
+        }
+        try (ResultSet rows = statement.getResultSet()) {
+            while (rows.next()) {
+                result.accept(rows.getLong(1));
+            }
+        }
+    }
+}

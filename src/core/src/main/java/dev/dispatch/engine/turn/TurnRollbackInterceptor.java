@@ -1,0 +1,79 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+
+/**
+ * Undoes {@code finish} and {@code next} of a try that fails inside the proxy of a worker. Advice such as {@code @Retryable} catches that
+ * failure, so the engine sees only one attempt, which succeeds. The next try also gets a new copy of the state.
+ */
+public final class TurnRollbackInterceptor implements BeanPostProcessor {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private TurnRollbackInterceptor() {}
+
+    /** Adds this processor without an order, so it runs after the processors that create proxies. */
+    public static void register(BeanDefinitionRegistry registry) {
+        RootBeanDefinition definition =
+                new RootBeanDefinition(TurnRollbackInterceptor.class, TurnRollbackInterceptor::new);
+        // Ahead-of-time processing cannot generate code for a supplier
+        definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
+        registry.registerBeanDefinition("dispatchTurnSavepoints", definition);
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        Object layer = bean;
+        while (layer instanceof Worker<?> && layer instanceof Advised proxy) {
+            addSavepoints(proxy, name);
+            layer = AopProxyUtils.getSingletonTarget(proxy);
+        }
+        return bean;
+    }
+
+    private static void addSavepoints(Advised proxy, String kind) {
+        if (proxy.isFrozen()) {
+            log.warn(
+                    "The proxy of {} is frozen; if it retries a turn, finish() and next() of the failed try still count",
+                    kind);
+            return;
+        }
+        // Any advice may fail, as a commit does, and any advice may catch the failure
+        for (int position = proxy.getAdvisorCount(); position > 0; position--) {
+            proxy.addAdvisor(position, savepoint());
+        }
+    }
+
+    private static Advisor savepoint() {
+        var advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) TurnRollbackInterceptor::proceed);
+        advisor.setMappedName("turn");
+        return advisor;
+    }
+
+    private static @Nullable Object proceed(MethodInvocation call) throws Throwable {
+        if (call.getArguments().length != 2 || !(call.getArguments()[1] instanceof RunningTurn<?> turn)) {
+            return call.proceed();
+        }
+        call.getArguments()[0] = turn.stateForTry(call.getArguments()[0]);
+        Runnable rollback = turn.savepoint();
+        try {
+            return call.proceed();
+        } catch (Throwable failure) {
+            rollback.run();
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.dispatch.engine.cluster.member;
+
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.partition.MigrationInfo;
+import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
+import com.hazelcast.internal.partition.impl.MigrationInterceptor;
+import com.hazelcast.test.Accessors;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("cluster")
+class PartitionTablePublisherTests {
+    @RegisterExtension
+    final LoopbackMembers members = new LoopbackMembers();
+
+    private final FakeDirectory rows = new FakeDirectory();
+
+    @Test
+    void ownerLearnsOfAMigrationBeforeTheNextOneEnds() {
+        InternalPartitionServiceImpl master =
+                Accessors.getNode(members.start(config().setLiteMember(true), null, rows)).partitionService;
+        master.setMigrationInterceptor(new FirstMigrationOnly(master.getMigrationInterceptor(), new Semaphore(1)));
+        HazelcastInstance owner = members.start(config(), null, rows);
+        await().until(() -> owner.getPartitionService().getPartition(0).getOwner() != null);
+
+        Address newcomer = Accessors.getAddress(members.start(config(), null, rows));
+
+        await().until(() -> Stream.of(Accessors.getPartitionService(owner).getInternalPartitions())
+                .anyMatch(partition -> partition.isOwnerOrBackup(newcomer) && !partition.isMigrating()));
+    }
+
+    /** Blocks the second migration until the member ends. */
+    private record FirstMigrationOnly(MigrationInterceptor original, Semaphore starts) implements MigrationInterceptor {
+        @Override
+        public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {
+            try {
+                starts.acquire();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public void onMigrationCommit(MigrationParticipant participant, MigrationInfo migration) {
+            original.onMigrationCommit(participant, migration);
+        }
+    }
+
+    /** The master does not repeat the partition table by itself. */
+    private Config config() {
+        return members.listed(
+                        Map.of("dispatch.cluster.discovery", "database", "dispatch.cluster.failure-detection", "60s"),
+                        rows)
+                .setProperty("hazelcast.partition.migration.timeout", "300")
+                .setProperty("hazelcast.partition.table.send.interval", "3600");
+    }
+}
