@@ -42,8 +42,6 @@ final class PlacementHistory {
         return placements.isEmpty() ? Instant.EPOCH : current().since();
     }
 
-
-
     /**
      * Moves the roster to another member, and returns the previous placement; null if there was none, or it was the same member
      * before a merge.

@@ -256,8 +256,4 @@ public class InstanceTable {
                         .map(server -> MemberAddresses.host(server.replaceAll("address=.*host=|\\).*", "")))
                         .toList();
     }
-
-    public void close() {
-        database.disconnect();
-    }
 }
