@@ -72,7 +72,7 @@ class EmbeddedDatabaseCommitsTests {
                     .isOne();
         }
         assertThat(store)
-                .extracting("table.dataSource")
+                .extracting("table.database.dataSource")
                 .isInstanceOfSatisfying(
                         DataSource.class,
                         workers -> assertThat(
