@@ -17,7 +17,7 @@ public interface Turn {
     /** The time for which this turn was scheduled; the same in every attempt. */
     Instant dueAt();
 
-    /** The time since the first attempt of this turn; zero in the first one. */
+    /** The time since this turn first failed; zero until then. An update resets it. */
     Duration failingFor();
 
     /** Sets when the next turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}. */

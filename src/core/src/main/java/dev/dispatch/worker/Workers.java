@@ -66,7 +66,8 @@ public interface Workers<S> {
 
     /**
      * Makes a turn due now, and returns false if there is no such worker or it is paused. During an attempt, it adds a turn after the present
-     * one. Between two attempts of a failing turn, it only brings the retry forward. The schedule and the backoff stay as they are.
+     * one. Between two attempts of a failing turn, it only brings the retry forward. If an attempt is running and then fails, its
+     * retry is due at once. The schedule stays, and an early retry does not lengthen the backoff.
      */
     boolean run(String name);
 

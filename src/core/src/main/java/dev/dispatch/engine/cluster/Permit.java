@@ -2,7 +2,7 @@ package dev.dispatch.engine.cluster;
 
 /**
  * Says whether this instance is on the side of the cluster that may act. It is one of the conditions of the {@link
- * InstanceGate}.
+ * Gate}.
  *
  * @param epoch the epoch of the member list, which each save checks; 0 without a list, or if the permit is not granted
  * @param since the epoch since which the permit has been granted. It rises with each loss of a listed instance, but

@@ -53,7 +53,7 @@ record DenialMessages(boolean usesDatabaseDiscovery) {
                     ? "it waits for %s, and takes over after about %d s"
                             .formatted(names, ClusterSide.MINORITY_DELAY.toSeconds())
                     : "it waits for %s, and takes over if there is no heartbeat for %d s"
-                            .formatted(names, FailureDetector.TIMEOUT.toSeconds());
+                            .formatted(names, DeadInstanceDetector.TIMEOUT.toSeconds());
         }
         if (!hasActed && side.missing().stream().allMatch(side.snapshot()::hasOlderVersion)) {
             return "an older version of Dispatch uses this store at %s. Stop all instances of that version"

@@ -42,7 +42,7 @@ public final class Heartbeat {
     final Identity self;
     final InstanceTable table;
 
-    private final FailureDetector detector;
+    private final DeadInstanceDetector detector;
     private final LongSupplier nanoTime;
 
     /** The {@code nanoTime} at which the last read ended. */
@@ -58,7 +58,7 @@ public final class Heartbeat {
     public Heartbeat(Identity self, InstanceTable table, LongPredicate isRunning, LongSupplier nanoTime) {
         this.self = self;
         this.table = table;
-        this.detector = new FailureDetector(isRunning);
+        this.detector = new DeadInstanceDetector(isRunning);
         this.nanoTime = nanoTime;
     }
 

@@ -31,7 +31,7 @@ public final class MemberListPermits implements PermitSource {
      * After a longer freeze, even the only member must read the list, because a new instance may have taken it for dead. After a
      * shorter freeze, its next heartbeat arrives before the other instance has watched long enough.
      */
-    private static final Duration MAX_FREEZE_ALONE = FailureDetector.MIN_OBSERVATION.minusMillis(2_500);
+    private static final Duration MAX_FREEZE_ALONE = DeadInstanceDetector.MIN_OBSERVATION.minusMillis(2_500);
 
     private static final long WAITING_STEP_MILLIS = 250;
     private static final Permit LEFT = Permit.denied("This instance has left its cluster");

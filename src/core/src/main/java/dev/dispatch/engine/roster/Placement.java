@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A member where workers live or lived.
  *
- * @param city kept here because the member may be gone
+ * @param centerId the id of the member, also in an application
+ * @param city the name of the instance, kept here because the member may be gone
  * @param since the time of the member's first look at these workers
  * @param reason why they moved there; null if they did not move, or the reason is unknown
  */

@@ -29,6 +29,6 @@ record AttemptsColumn(ManualRuns runs, @Nullable History history) {
         String lines = History.write(history);
         return runs.equals(ManualRuns.NONE)
                 ? lines
-                : "RUN\t" + runs.addsTurn() + "\t" + runs.retries() + "\n" + Objects.toString(lines, "");
+                : "RUN\t" + runs.addsTurn() + "\t" + runs.earlyRetries() + "\n" + Objects.toString(lines, "");
     }
 }

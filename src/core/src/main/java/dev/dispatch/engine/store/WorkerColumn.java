@@ -19,19 +19,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The columns of {@code dispatch_workers}. Each constant is named after its column, and says which value is written. {@link #read} builds a
- * worker from the columns again. All statements take their list of columns from here.
+ * worker from the columns again. Statements that read or write whole rows take their columns from here.
  *
  * <p>To add a column:
  *
  * <ol>
  *   <li>Add a constant here, and use it in {@link #read}. The value itself belongs in {@link WorkerEntry}.
- *   <li>Add a script to each folder of {@code dispatch/db/workers}. The column must be nullable or have a default, because the previous
+ *   <li>Add a script to each folder of {@code dispatch/db/workers}, with the same name and the next number of that folder. A
+ *       script can run twice, so write {@code ADD COLUMN IF NOT EXISTS} for PostgreSQL and H2. The column must be nullable or
+ *       have a default, because the previous
  *       version does not write it. Released scripts never change.
- *   <li>List the script with its column in {@link WorkerSchema}.
+ *   <li>Append the script with its column to {@code LATER_SCRIPTS} in {@link WorkerSchema}.
+ *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and update the tests that list the scripts.
+ *   <li>Name the script in the changelog and in {@code docs/upgrading.md}.
  * </ol>
  *
  * <p>Take care with H2: it adds a column by copying the table, and with {@code IGNORECASE=TRUE} the copy loses the case sensitivity of
- * names. So a script for H2 must make that copy itself, with the type {@code VARCHAR_CASESENSITIVE}.
+ * names. No script for H2 has added a column yet. The first one must keep the type {@code VARCHAR_CASESENSITIVE} of the key, also
+ * if it is interrupted or if two instances run it at once.
  *
  * <p>A value is a string, a whole number or null. Times are epoch milliseconds. The columns {@code term} and {@code stamp} are unused.
  */

@@ -151,8 +151,9 @@ final class WorkerSchema {
     }
 
     /**
-     * Whether instances of an earlier version may be running, as in a rolling deploy. They read the history after each failure, and would stop
-     * saving if it had a newer script. The member list keeps the versions apart.
+     * Whether instances of an earlier version may be running, as in a rolling deploy. If so, new scripts run but are not
+     * recorded, because those instances stop saving when the history has a newer script. The member list keeps the versions
+     * apart.
      */
     private boolean isInUse() {
         return database.query(jdbc -> database.tables(jdbc).contains("dispatch_instances")

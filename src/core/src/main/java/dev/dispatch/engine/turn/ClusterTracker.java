@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /**
  * Compares the gate and the members of the cluster with what the {@link TurnLoop} saw in its last step. After a change, it interrupts the turns
- * that another instance will repeat, and has the rosters told. Only the thread of the loop calls it.
+ * that another instance will repeat, and requests an exchange with each roster. Only the thread of the loop calls it.
  */
 final class ClusterTracker {
     private final RosterClient client;
@@ -45,7 +45,7 @@ final class ClusterTracker {
     }
 
     /**
-     * Has each roster told if processes have come or gone, because a roster may wait for the result of a lost process. That also replaces the
+     * Requests an exchange with each roster if processes have come or gone, because a roster may wait for the result of a lost process. That also replaces the
      * exchanges in flight, which would wait some seconds for a lost backup.
      */
     void checkMembers() {

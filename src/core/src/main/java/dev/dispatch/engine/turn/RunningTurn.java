@@ -55,7 +55,7 @@ final class RunningTurn<S> implements Turn {
     private @Nullable Duration delay;
     private boolean finishes;
 
-    // For advice that retries within this attempt; see TurnSavepoints
+    // For advice that retries within this attempt; see TurnRollbackInterceptor
     private @Nullable S stateOfTry;
     private List<S> statesOfFailedTries = List.of();
 
@@ -117,6 +117,7 @@ final class RunningTurn<S> implements Turn {
             }
             return null;
         } catch (Throwable failure) {
+            // The roster ignores this time after an OutOfMemoryError, which counts as a crash
             long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline, clock.millis());
             CauseChain causes = CauseChain.of(failure);
             end(causes.isOutOfMemory() ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), causes);

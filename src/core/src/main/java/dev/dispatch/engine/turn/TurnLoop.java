@@ -21,7 +21,7 @@ import org.springframework.util.ErrorHandler;
  *
  * <ol>
  *   <li>{@link #sendDueExchanges} asks each roster with a due worker for turns.
- *   <li>The roster marks the attempts as running, and answers when its backups agree. So a turn begins only when no crash can undo the one before.
+ *   <li>The roster marks the attempts as running, and answers when its backups agree. So a turn begins only when the backups have the last result.
  *   <li>{@link #startTurns} passes each attempt to another thread, where {@link RunningTurn} calls the worker.
  *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
  * </ol>
@@ -30,7 +30,7 @@ import org.springframework.util.ErrorHandler;
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
  */
 final class TurnLoop<S> {
-    private static final long RETRY_MILLIS = 20;
+    private static final long RECHECK_MILLIS = 20;
 
     /** The interval at which timeouts are enforced and metrics are updated. */
     private static final long MONITOR_MILLIS = 1_000;
@@ -114,7 +114,7 @@ final class TurnLoop<S> {
         long now = clock.millis();
         collectResults(now);
         long pause = executor.startQueued(now);
-        boolean mayFetch = cluster.checkGate() && !isBackingOff(now);
+        boolean mayFetch = cluster.checkGate() && !hasExchangeJustFailed(now);
         pause = Math.min(pause, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
         hasStepFailed = false;
         return Math.max(1, pause);
@@ -141,7 +141,7 @@ final class TurnLoop<S> {
         links.refreshLocally();
         monitor(now);
         boolean canDeliver = client.gate().hasEnoughInstances();
-        if (isDraining && !cluster.permit().isGranted() && canDeliver && !isBackingOff(now)) {
+        if (isDraining && !cluster.permit().isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
             links.forEach(link -> {
                 if (link.mustDeliver(now)) {
                     send(link, null, now);
@@ -150,11 +150,11 @@ final class TurnLoop<S> {
         }
         haveTurnsEnded |=
                 isDraining && cluster.permit().isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
-        return RETRY_MILLIS;
+        return RECHECK_MILLIS;
     }
 
-    private boolean isBackingOff(long now) {
-        return Math.abs(now - exchangeFailedAt) < RETRY_MILLIS;
+    private boolean hasExchangeJustFailed(long now) {
+        return Math.abs(now - exchangeFailedAt) < RECHECK_MILLIS;
     }
 
     /** Returns the milliseconds until the next exchange is due. */
@@ -179,7 +179,7 @@ final class TurnLoop<S> {
         boolean awaitsRound = hasTurns && nextRound > now;
         long next = awaitsRound ? nextRound : Math.max(links.nextExchangeAfter(dueBy), nextRound);
         long pause = Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
-        stepsSoon = !hasBacklog && (pause <= RETRY_MILLIS || awaitsRound);
+        stepsSoon = !hasBacklog && (pause <= RECHECK_MILLIS || awaitsRound);
         return pause;
     }
 
@@ -224,16 +224,16 @@ final class TurnLoop<S> {
         Permit permit = client.gate().permit();
         boolean isLastDelivery = isDraining && permit.isDenied();
         if (!permit.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
-            retryLater(link); // an instance was lost, so a backup that lacks this exchange may take over
+            retryExchangeLater(link); // an instance was lost, so a backup that lacks this exchange may take over
         } else if (failure != null) {
-            retryLater(link);
+            retryExchangeLater(link);
             errors.handleError(failure);
         } else {
             startTurns(link, answer);
         }
     }
 
-    private void retryLater(RosterLink link) {
+    private void retryExchangeLater(RosterLink link) {
         link.resync();
         exchangeFailedAt = clock.millis();
     }
@@ -333,7 +333,7 @@ final class TurnLoop<S> {
         events.simulate(stepSoon);
     }
 
-    // The life cycle, in its order. TurnRunner documents these methods
+    // The life cycle, in its order. TurnLoopLifecycle documents these methods
 
     void start() {
         events.start();

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.OutboxReceipt;
@@ -111,7 +110,7 @@ public final class SimulatedRows {
                                 worker.cause())));
     }
 
-    /** The table has no columns for attempts, holds and losses. */
+    /** The table does not store the running attempt, the holds or the count of crashes. */
     public static WorkerEntry stored(WorkerEntry entry) {
         return new WorkerEntry(
                 entry.state(),
@@ -130,7 +129,7 @@ public final class SimulatedRows {
                 entry.history());
     }
 
-    /** See {@link OutboxInserter#first}. A simulation never fills a page. */
+    /** See {@link OutboxTable}. A simulation never fills a page. */
     List<PendingRow> outboxOf(Set<RosterId> rosters) {
         return outbox.values().stream()
                 .filter(row -> rosters.contains(row.roster()))

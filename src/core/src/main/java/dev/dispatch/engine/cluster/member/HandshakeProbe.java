@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Finds out what listens at an address. Only {@link Answer#MEMBER} is authenticated, so other answers may stop a start, but never a running
+ * Finds out what listens at an address. Only the answer {@code MEMBER} is authenticated, so other answers may stop a start, but
+ * never a running
  * member.
  */
 record HandshakeProbe(Node node, @Nullable MemberTls tls) {

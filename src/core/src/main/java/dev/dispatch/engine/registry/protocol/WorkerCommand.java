@@ -87,7 +87,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             long plannedAt,
             long now)
             implements WorkerCommand<Integer> {
-        /** Answers the ordinal of the {@link WorkerRoster.Update}. */
+        /** Answers the ordinal of the {@link WorkerRoster.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.update(

@@ -105,7 +105,7 @@ final class CallHandler {
         }
         WorkerEntry entry = workers.entry(slot);
         if (!Event.UPDATE.isAllowedFor(entry)) {
-            holdForRetry(slot, entry, now);
+            holdForUpdate(slot, entry, now);
             // The refusal is remembered, because an abandoned attempt keeps the revision. A duplicate of this
             // command would then succeed, while its caller retries with a new command
             return remember(command, UpdateResult.BUSY, now);
@@ -113,7 +113,7 @@ final class CallHandler {
         if (entry.revision() != revision) {
             // A flood of conflicting updates must not starve a turn that is overdue
             if (workers.nextTurnAt[slot] >= now - YIELD_MILLIS) {
-                holdForRetry(slot, entry, now);
+                holdForUpdate(slot, entry, now);
             }
             return UpdateResult.OUTDATED;
         }
@@ -163,7 +163,7 @@ final class CallHandler {
     }
 
     /** Delays the next attempt, so that the caller of a refused update can retry before it. */
-    private void holdForRetry(int slot, WorkerEntry entry, long now) {
+    private void holdForUpdate(int slot, WorkerEntry entry, long now) {
         lifecycle.hold(slot, entry, entry.holds().forUpdate(now + YIELD_MILLIS));
     }
 

@@ -12,7 +12,7 @@ import java.util.UUID;
  *
  * <ol>
  *   <li>After the first crash, the turn runs again at once.
- *   <li>After the second crash in a row, the worker is a suspect. It waits until the lost instances can have restarted.
+ *   <li>After the second crash in a row, the worker is a suspect. It waits 10 s, so the lost instances have time to restart.
  *       Each instance then runs one suspect at a time.
  *   <li>After the third crash in a row, the worker is paused.
  * </ol>

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param request null if the roster has moved away, so that the sender only delivers its last results
  * @param firstToken the token of the first attempt that is handed out; higher than all earlier tokens of the process
  * @param running the tokens of the sender's attempts that have no result yet
- * @param epoch a roster with a store hands out turns only if it {@linkplain SaveLog#isComparedIn was compared} in this
+ * @param epoch the sender's {@code Permit.since}. A roster with a store hands out turns only if it {@linkplain SaveLog#isComparedIn was compared} in this
  *     epoch or later
  * @param isStopping whether the process stops gracefully, and no longer waits for its attempts. Their loss then does
  *     not count as a crash

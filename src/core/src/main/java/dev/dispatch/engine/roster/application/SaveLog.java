@@ -199,7 +199,7 @@ public final class SaveLog {
         required = mark.number();
     }
 
-    /** Makes the next checkpoint {@linkplain Checkpoint#isFull full}. */
+    /** Makes the next checkpoint {@linkplain RosterCheckpoint#isFull full}. */
     public void requireFullSave() {
         requireSave();
         fullFrom = mark.number();

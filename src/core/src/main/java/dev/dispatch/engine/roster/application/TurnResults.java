@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** A batch of {@linkplain Result results}, packed for sending. */
+/** A batch of {@linkplain TurnResult results}, packed for sending. */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record TurnResults(byte[] packed) {
     private static final TurnResult.Outcome[] OUTCOMES = TurnResult.Outcome.values();

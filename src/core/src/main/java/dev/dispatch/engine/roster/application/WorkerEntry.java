@@ -15,17 +15,19 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a worker of an application. Its name, its deadline and its number of turns are in {@link WorkerColumns}.
+ * The fields of a worker of an application. Its name, its deadline and its number of turns are in the arrays of {@link EntryColumns}.
  * {@link WorkerLifecycle} makes all changes. Times are in epoch milliseconds.
  *
  * <p>To add a field to a worker:
  *
  * <ol>
- *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@link EntryBuilder}. Replicas then get it, which changes the
- *       protocol between instances.
+ *   <li>Add a component here, to {@link #MERGE_ORDER} and to {@link EntryBuilder}. Replicas then get it. An older instance drops
+ *       it, and a missing field is read as zero or null, so let that value mean "none".
  *   <li>Give it a place in {@link PackedEntries}. {@code WorkerEntryTests} fails until these two steps are complete.
- *   <li>Set it in the transitions of {@link WorkerLifecycle}.
- *   <li>If it must survive a restart, add it to {@link #fingerprint}, and add a column to {@code store.WorkerColumn}.
+ *   <li>Set it in the transitions of {@link WorkerLifecycle}, and in {@link CrashSuspicion}, which holds and pauses workers after crashes.
+ *   <li>If it must survive a restart, add a column to {@code store.WorkerColumn}, and let the transition call {@code nextVersion}
+ *       and {@code changes.save}. Leave {@link #fingerprint} alone: it covers the version, and replicas of an older release must
+ *       compute the same marks.
  * </ol>
  *
  * @param state as the application encodes it; a roster never decodes it

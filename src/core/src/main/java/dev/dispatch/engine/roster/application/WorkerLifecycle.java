@@ -20,7 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The state machine of a worker. Each {@link Event} has one method here, and no other code changes a worker. Only a load
+ * The state machine of a worker. Each {@link Event} has one method here, and every change goes through one of these methods.
+ * {@link #crash} and {@link #resume} let {@link CrashSuspicion} set some fields. Only a load
  * and a merge bypass this class, because they copy whole workers.
  *
  * <pre>{@code
@@ -179,7 +180,10 @@ final class WorkerLifecycle {
         traces.remove(result.name());
     }
 
-    /** Schedules the retry of a failed attempt. The result has its time, which {@code turn.RetryBackoff} has computed. */
+    /**
+     * Schedules the retry of a failed attempt. The retry is due at the time that {@code turn.RetryBackoff} has put in the result,
+     * or now if {@code run} was called during the attempt.
+     */
     void fail(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         EntryBuilder next = afterResult(entry, result, now);
         next.failure = Failure.ofRunningAttempt(entry, result.failure(), result.cause(), now);

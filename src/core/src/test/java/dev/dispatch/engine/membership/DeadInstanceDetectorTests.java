@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class FailureDetectorTests {
+class DeadInstanceDetectorTests {
     private static final long RUNNING = 1;
     private static final long ENDED = 2;
 
-    private final FailureDetector detector = new FailureDetector(pid -> pid == RUNNING);
+    private final DeadInstanceDetector detector = new DeadInstanceDetector(pid -> pid == RUNNING);
     private final Set<UUID> members = new HashSet<>();
 
     /** Times are in seconds. */

@@ -19,7 +19,7 @@ import java.util.function.LongPredicate;
  *
  * <p>An instance is dead if it has stopped gracefully, if its process is known to be gone, or if its heartbeat has timed out.
  */
-final class FailureDetector {
+final class DeadInstanceDetector {
     /** A heartbeat times out at this age, provided that this instance has watched it for {@link #MIN_OBSERVATION}. */
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
@@ -41,7 +41,7 @@ final class FailureDetector {
     private final Map<UUID, Long> lostRows = new HashMap<>();
 
     /** {@code isRunning} says whether this host has a process with an id. */
-    FailureDetector(LongPredicate isRunning) {
+    DeadInstanceDetector(LongPredicate isRunning) {
         this.isRunning = isRunning;
     }
 
