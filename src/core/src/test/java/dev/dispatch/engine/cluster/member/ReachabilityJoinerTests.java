@@ -67,7 +67,7 @@ class ReachabilityJoinerTests {
             Thread start = new Thread(members::start);
             start.start();
             await().until(() -> Stream.of(start.getStackTrace())
-                    .anyMatch(call -> call.getMethodName().equals("probe")));
+                    .anyMatch(call -> call.getClassName().equals(Probes.class.getName())));
 
             await().during(Duration.ofMillis(200)).until(() -> start.getState() != Thread.State.WAITING);
 
