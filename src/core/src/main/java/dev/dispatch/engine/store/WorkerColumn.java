@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Add a constant here, and use it in {@link #read}. The value itself belongs in {@link WorkerEntry}.
  *   <li>Add a script to each folder of {@code dispatch/db/workers}, with the same name and the next number of that folder. A
- *       script can run twice, so write {@code ADD COLUMN IF NOT EXISTS} for PostgreSQL and H2. The column must be nullable or
- *       have a default, because the previous
- *       version does not write it. Released scripts never change.
+ *       script can run twice, so write {@code ADD COLUMN IF NOT EXISTS} for PostgreSQL. For SQLite, MySQL and MariaDB, add one
+ *       column a statement, and Dispatch ignores a duplicate. For H2, see below. The column must be nullable or
+ *       have a default, because the previous version does not write it. Released scripts never change.
  *   <li>Append the script with its column to {@code LATER_SCRIPTS} in {@link WorkerSchema}.
- *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and update the tests that list the scripts.
+ *   <li>Copy the field in the simulator's {@code SimulatedRows.stored}, and add the script to {@code ApplicationDatabaseTests}
+ *       and {@code ApplicationPoolTests}.
  *   <li>Name the script in the changelog and in {@code docs/upgrading.md}.
  * </ol>
  *

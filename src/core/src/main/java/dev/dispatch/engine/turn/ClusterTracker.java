@@ -34,7 +34,7 @@ final class ClusterTracker {
         }
         Permit current = client.gate().permit();
         if (current.isDenied() && !permit.isDenied()) {
-            interruptTurns.accept("Interrupted, as its instance was cut off from the others");
+            interruptTurns.accept("Interrupted, as its instance was no longer allowed to act");
         }
         if (suspends != isSuspended || current.since() != permit.since()) {
             links.forEach(RosterLink::resync);

@@ -45,7 +45,7 @@ public final class RetryBackoff {
     /**
      * Returns the time of the retry: after the backoff, or at the next turn of the schedule if that comes first.
      *
-     * @param worker as it was when the failed attempt began, so this failure is not counted yet
+     * @param worker as it was when the failed attempt began. This method adds the new failure to its count
      * @param state null if it cannot be read
      */
     static <S> long retryAt(
