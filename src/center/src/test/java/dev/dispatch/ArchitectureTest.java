@@ -48,6 +48,7 @@ class ArchitectureTest {
     private static final List<String> BOTTOM_UP = List.of(
             "engine.table",
             "engine.history",
+            "engine.mailbox",
             "engine.roster",
             "engine.roster.application",
             "engine.schedule",
@@ -147,6 +148,7 @@ class ArchitectureTest {
             .resideInAnyPackage(
                     "dev.dispatch.engine.table",
                     "dev.dispatch.engine.history",
+                    "dev.dispatch.engine.mailbox",
                     "dev.dispatch.engine.roster..",
                     "dev.dispatch.center.replay")
             .should()
@@ -156,6 +158,7 @@ class ArchitectureTest {
                     "org.jspecify..",
                     "dev.dispatch.engine.table",
                     "dev.dispatch.engine.history",
+                    "dev.dispatch.engine.mailbox",
                     "dev.dispatch.engine.roster..",
                     "dev.dispatch.center.replay");
 

@@ -25,4 +25,9 @@ public interface OnCommit<S> {
 
     /** Removes a worker, if there is one of this name. */
     void terminate(String name);
+
+    /** Sends a message. It waits while the mailbox is full, and becomes a dead letter if there is no worker and no initial state. */
+    default void send(String name, WorkerMessage<S> message) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");
+    }
 }

@@ -25,4 +25,12 @@ public interface Turn {
 
     /** Removes the worker when this attempt succeeds. */
     void finish();
+
+    /** The number of this attempt: 1 at first, and one more after each failure. */
+    default int attempt() {
+        return 1;
+    }
+
+    /** Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled turn. */
+    default void retryAfter(Duration delay) {}
 }

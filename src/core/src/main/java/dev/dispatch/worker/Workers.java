@@ -38,6 +38,22 @@ public interface Workers<S> {
         }
     }
 
+    /** Puts a message into the mailbox of a worker. */
+    default void send(String name, WorkerMessage<S> message) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");
+    }
+
+    /** Sends a message, waits until it is handled, and returns the new state. */
+    default S call(String name, WorkerMessage<S> message) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement call(); TestWorkers does");
+    }
+
+    /** Changes that take effect if and only if this attempt commits. */
+    default OnCommit<S> afterTurn(Turn turn) {
+        throw new UnsupportedOperationException(
+                getClass().getName() + " does not implement afterTurn(); TestWorkers does");
+    }
+
     /** Changes that follow the present transaction of Spring. All other methods take effect at once, also if it rolls back. */
     default OnCommit<S> onCommit() {
         throw new UnsupportedOperationException(

@@ -1,12 +1,12 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.outbox.CurrentTransaction;
-import dev.dispatch.engine.outbox.OutboxRow;
-import dev.dispatch.engine.outbox.OutboxRow.Operation;
 import dev.dispatch.engine.outbox.OutboxWriter;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.OutboxRow;
+import dev.dispatch.engine.roster.application.OutboxRow.Operation;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;

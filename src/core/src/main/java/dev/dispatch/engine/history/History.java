@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param at when the attempt began, in epoch milliseconds
  * @param count how many attempts in a row this line stands for; the other components describe the last of them
  * @param host where the attempt ran
- * @param message the beginning of the failure's message; null for other outcomes
+ * @param message the beginning of the failure's message, or the type of the message that was handled or dropped; else null
  * @param trace the id of the attempt's trace; null if none is kept
  */
 public record History(
@@ -45,7 +45,11 @@ public record History(
         FINISHED,
         FAILED,
         /** Its instance ended or ran out of memory. */
-        LOST
+        LOST,
+        /** Has handled a message. */
+        RECEIVED,
+        /** Has dropped a message, because its idempotency key was used. */
+        DUPLICATE
     }
 
     /** The level of detail that a roster can afford for each history. */
@@ -73,13 +77,15 @@ public record History(
      * Returns a history with this line as its latest. Older lines are combined or dropped to fit the level of detail.
      */
     public History after(@Nullable History before, Detail detail) {
-        boolean isSuccess = outcome == Outcome.COMPLETED || outcome == Outcome.FINISHED;
+        boolean isSuccess = outcome != Outcome.FAILED && outcome != Outcome.LOST;
+        boolean isRoutine = isSuccess && outcome != Outcome.FINISHED;
         boolean isCounted = before != null
-                && outcome == Outcome.COMPLETED
-                && before.outcome == Outcome.COMPLETED
+                && isRoutine
+                && before.outcome == outcome
+                && Objects.equals(before.message, message)
                 && (detail != Detail.ALL || at - before.at < FREQUENT_MILLIS);
         History rest = before != null && isCounted ? before.earlier : before;
-        int lines = detail != Detail.MINIMAL ? MAX_LINES : outcome == Outcome.COMPLETED ? 1 : MINIMAL_LINES;
+        int lines = detail != Detail.MINIMAL ? MAX_LINES : isRoutine ? 1 : MINIMAL_LINES;
         return new History(
                 at,
                 tookMillis,

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.outbox;
 
 import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.StoreJdbcTemplate;

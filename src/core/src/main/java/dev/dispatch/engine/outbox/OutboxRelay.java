@@ -10,6 +10,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.Relay;
 import dev.dispatch.engine.save.RosterRequests;
@@ -203,6 +204,7 @@ public final class OutboxRelay implements Relay {
                 replaced != null
                         ? kind(row.roster()).replacement(replaced, row.worker())
                         : new WorkerCommand.EnlistWorkers(id, NewWorkers.of(List.of(row.worker())), row.enlistAt());
+            case SEND -> null;
             case RUN -> new WorkerCommand.ControlWorkers(id, named, WorkerRoster.Control.RUN, now);
             case TERMINATE -> new RosterCommand.Terminate(id, named, now);
         };

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.outbox;
 
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.worker.Workers;
 import java.util.HashSet;
 import java.util.Map;

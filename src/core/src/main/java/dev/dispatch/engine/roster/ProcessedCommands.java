@@ -4,6 +4,7 @@ import dev.dispatch.engine.table.PackedTable;
 import dev.dispatch.engine.table.PackedTable.Row;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,12 @@ public final class ProcessedCommands extends PackedTable {
     public @Nullable Integer answerTo(UUID command, long now) {
         Row answer = find(command.getMostSignificantBits(), command.getLeastSignificantBits());
         return answer == null || answer.at() < now - RETENTION_MILLIS ? null : (int) answer.value();
+    }
+
+    /** Runs a new command, and records its answer. A repeated command gets the same answer. */
+    public int once(UUID command, long now, IntSupplier run) {
+        Integer answer = answerTo(command, now);
+        return answer != null ? answer : record(command, run.getAsInt(), now);
     }
 
     /** Keeps the answer to a command for as long as if it were executed now, and returns it; 0 if there is none. */

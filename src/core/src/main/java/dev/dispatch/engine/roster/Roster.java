@@ -227,15 +227,21 @@ public abstract class Roster {
         tombstones.expire(now);
         int enlisted = 0;
         for (String name : names) {
-            if (workers.find(name) == NameIndex.ABSENT) {
-                // Later than the last worker of this name, whose tombstone would otherwise apply to the new worker
-                long at = Math.max(now, 1 + tombstones.lastEnlistedAt(name));
-                workers.add(newWorker.apply(name, at), epoch());
-                recordEnlistment(name);
-                enlisted++;
-            }
+            enlisted += enlistIfAbsent(name, now, newWorker) ? 1 : 0;
         }
         return processed.record(command, enlisted, now);
+    }
+
+    /** Enlists one worker, and returns false if the name is taken. See {@link #enlistAbsent}. */
+    public final boolean enlistIfAbsent(String name, long now, BiFunction<String, Long, WorkerSnapshot> newWorker) {
+        if (workers.find(name) != NameIndex.ABSENT) {
+            return false;
+        }
+        // Later than the last worker of this name, whose tombstone would otherwise apply to the new worker
+        long at = Math.max(now, 1 + tombstones.lastEnlistedAt(name));
+        workers.add(newWorker.apply(name, at), epoch());
+        recordEnlistment(name);
+        return true;
     }
 
     /** Restarts the retention of the answers to these commands, and returns the sum of the answers. */

@@ -29,7 +29,10 @@ public record WorkerQuery(
             FAILING,
             RUNNING,
             OVERDUE,
-            PAUSED
+            PAUSED,
+            /** Paused because the turn has used up its attempts. */
+            GAVE_UP,
+            HAS_MESSAGES
         }
     }
 

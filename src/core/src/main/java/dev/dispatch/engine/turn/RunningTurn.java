@@ -143,7 +143,8 @@ final class RunningTurn<S> implements Turn {
                 outcome,
                 millis,
                 traceId,
-                cause);
+                cause,
+                null);
     }
 
     /** Writes the state of a finished worker. Only the console shows that state, so a failure to write it is no reason to repeat the turn. */

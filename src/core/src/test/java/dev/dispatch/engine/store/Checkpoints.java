@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.CheckpointMail;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.save.FencedTable.Committed;
@@ -39,7 +40,8 @@ public final class Checkpoints {
     }
 
     static RosterCheckpoint checkpoint(Mark from, List<WorkerSnapshot> workers, List<OutboxReceipt> receipts) {
-        return new RosterCheckpoint(from, mark(from.number() + 1), workers, false, List.of(), receipts, List.of());
+        return new RosterCheckpoint(
+                from, mark(from.number() + 1), workers, false, List.of(), receipts, CheckpointMail.NONE, List.of());
     }
 
     static void save(WorkerTable table, Map<RosterId, List<WorkerSnapshot>> workers) {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.CheckpointMail;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.RejectedWorker;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
@@ -126,7 +127,9 @@ class RejectedRowTests {
         sql.execute("ALTER TABLE dispatch_workers ADD CONSTRAINT picky CHECK (name <> 'Bob' OR ended_at IS NULL)");
 
         assertRejectsBob(
-                new RosterCheckpoint(mark(1), mark(2), workers("Eve"), true, List.of(), List.of(), List.of()), "picky");
+                new RosterCheckpoint(
+                        mark(1), mark(2), workers("Eve"), true, List.of(), List.of(), CheckpointMail.NONE, List.of()),
+                "picky");
     }
 
     @Test

@@ -13,6 +13,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.CheckpointMail;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.save.FencedTable.Committed;
@@ -133,8 +134,8 @@ class SaveTransactionTests {
 
     @Test
     void checkpointWithoutAChangeOnlyChecksTheMark() {
-        RosterCheckpoint same =
-                new RosterCheckpoint(mark(1), mark(1), List.of(), false, List.of(), List.of(), List.of());
+        RosterCheckpoint same = new RosterCheckpoint(
+                mark(1), mark(1), List.of(), false, List.of(), List.of(), CheckpointMail.NONE, List.of());
         assertThat(commit(Map.of(SITES, same))).isEqualTo(new StaleMark());
         commit(Map.of(SITES, checkpoint(0)));
         assertThat(commit(Map.of(SITES, same))).isEqualTo(COMMITTED);
@@ -167,7 +168,14 @@ class SaveTransactionTests {
         commit(Map.of(
                 SITES,
                 new RosterCheckpoint(
-                        mark(1), mark(2), workers("Kept", "New"), true, List.of("Skipped"), List.of(), List.of())));
+                        mark(1),
+                        mark(2),
+                        workers("Kept", "New"),
+                        true,
+                        List.of("Skipped"),
+                        List.of(),
+                        CheckpointMail.NONE,
+                        List.of())));
 
         assertThat(living()).containsExactly("Kept", "Mail", "New", "Other", "Skipped");
         assertThat(table.find(SITES, "Missing").orElseThrow().endedAt()).isEqualTo(NOW);

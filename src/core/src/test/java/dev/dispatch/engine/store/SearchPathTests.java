@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.engine.outbox.OutboxInserter;
-import dev.dispatch.engine.outbox.OutboxRow;
+import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.sql.TableNames;
 import dev.dispatch.testing.LoggedWarnings;

@@ -1,11 +1,11 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.TurnHolds;
 import dev.dispatch.engine.roster.application.WorkerEntry;

@@ -245,7 +245,8 @@ class WorkerStoreTests {
                         TurnResult.Outcome.COMPLETED,
                         0,
                         null,
-                        0))
+                        0,
+                        null))
                 .toList();
         exchange(roster(id), HERE, 0, results);
         assertThat(roster(id).summary().unsaved()).isZero();

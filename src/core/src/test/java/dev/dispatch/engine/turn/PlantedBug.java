@@ -1,7 +1,6 @@
 package dev.dispatch.engine.turn;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.outbox.OutboxRow;
 import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
@@ -9,6 +8,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.SaveLog;
 import dev.dispatch.engine.roster.application.TurnResult;
@@ -174,7 +174,8 @@ enum PlantedBug {
                                     result.outcome(),
                                     0,
                                     null,
-                                    0));
+                                    0,
+                                    null));
         });
         return new Exchange(
                 exchange.here(),

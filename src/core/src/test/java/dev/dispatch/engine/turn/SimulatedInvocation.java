@@ -6,9 +6,9 @@ import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.registry.protocol.Call;
+import dev.dispatch.engine.registry.protocol.RefusableOperation;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
-import dev.dispatch.engine.registry.protocol.UpdateOperation;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -181,7 +181,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     public String toString() {
         Object command = processor instanceof Call call
                 ? call.request().command()
-                : processor instanceof UpdateOperation update ? update.command() : processor;
+                : processor instanceof RefusableOperation update ? update.command() : processor;
         return "%s of %s for roster %d"
                 .formatted(
                         command instanceof SaveCommand.Compare

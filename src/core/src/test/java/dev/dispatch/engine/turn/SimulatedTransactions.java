@@ -2,11 +2,11 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
-import dev.dispatch.engine.outbox.OutboxRow;
-import dev.dispatch.engine.outbox.OutboxRow.Operation;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.OutboxRow;
+import dev.dispatch.engine.roster.application.OutboxRow.Operation;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.schedule.Once;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
@@ -66,7 +66,8 @@ final class SimulatedTransactions {
         }
         List<OutboxRow> written = new ArrayList<>(List.of(row(MAIL + rows, Operation.ENLIST)));
         for (int count = world.random.nextInt(4); count > 0; count--) {
-            written.add(row(account, world.any(List.of(Operation.values()))));
+            written.add(row(
+                    account, world.any(List.of(Operation.ENLIST, Operation.PUT, Operation.RUN, Operation.TERMINATE))));
         }
         time.briefly(world.random.nextInt(2_000), () -> {
             written.forEach(this::commit);
@@ -104,6 +105,7 @@ final class SimulatedTransactions {
                 switch (row.operation()) {
                     case ENLIST -> before == ABSENT ? stamp : before;
                     case PUT -> stamp;
+                    case SEND -> throw new UnsupportedOperationException();
                     case RUN -> before;
                     case TERMINATE -> ABSENT;
                 });

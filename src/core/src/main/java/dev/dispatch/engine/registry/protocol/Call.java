@@ -100,6 +100,9 @@ public final class Call implements EntryProcessor<Integer, Roster, Call.Reply>, 
                     ? new Reply(Status.REFUSED, 0, 0, outage)
                     : ran(Status.NOT_DURABLE, execute(request.command(), roster));
         }
+        if (!request.command().awaitsStore()) {
+            return ran(Status.REPLICATED, execute(request.command(), roster));
+        }
         int answer = execute(new WorkerCommand.Awaited(request.command()), roster);
         if (request.command().isConflict(answer)) {
             return ran(Status.REPLICATED, answer);

@@ -6,10 +6,17 @@ import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.history.RosterOverview;
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.MailCount;
+import dev.dispatch.engine.mailbox.Message;
+import dev.dispatch.engine.mailbox.RemovedMessage;
+import dev.dispatch.engine.mailbox.Reply;
+import dev.dispatch.engine.mailbox.UsedKey;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Roster.UnsavedChanges;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerLookupResult;
@@ -18,16 +25,23 @@ import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Acknowledgment;
+import dev.dispatch.engine.roster.application.CheckpointMail;
 import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.FollowUp;
 import dev.dispatch.engine.roster.application.ManualRuns;
 import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.MessageHandler;
 import dev.dispatch.engine.roster.application.NewDeadline;
+import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.RejectedWorker;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.SaveLog;
+import dev.dispatch.engine.roster.application.TurnEffects;
 import dev.dispatch.engine.roster.application.TurnHolds;
 import dev.dispatch.engine.roster.application.TurnResults;
+import dev.dispatch.engine.roster.application.UnsavedMail;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.roster.application.WorkerRosterSnapshot;
@@ -61,6 +75,27 @@ public final class ProtocolTypes {
                         in -> new Call(call.read(in)),
                         (out, each) -> call.write(out, each.request())),
                 Acknowledgments.TYPE,
+                recordType("dispatch.message", Message.class),
+                recordType("dispatch.message-caller", Message.Caller.class),
+                recordType("dispatch.envelope", Envelope.class),
+                recordType("dispatch.removed-message", RemovedMessage.class),
+                recordType("dispatch.used-key", UsedKey.class),
+                recordType("dispatch.reply", Reply.class),
+                recordType("dispatch.mail-count", MailCount.class),
+                recordType("dispatch.follow-up", FollowUp.class),
+                recordType("dispatch.outbox-row", OutboxRow.class),
+                recordType("dispatch.roster-id", RosterId.class),
+                recordType("dispatch.new-worker", NewWorker.class),
+                recordType("dispatch.turn-effects", TurnEffects.class),
+                recordType("dispatch.checkpoint-mail", CheckpointMail.class),
+                recordType("dispatch.unsaved-mail", UnsavedMail.Change.class),
+                recordType("dispatch.omitted-mail", UnsavedMail.Omission.class),
+                recordType("dispatch.mail", MessageHandler.Snapshot.class),
+                recordType("dispatch.send", MessageCommand.Send.class),
+                recordType("dispatch.refuse-send", MessageCommand.Refuse.class),
+                recordType("dispatch.claim-reply", MessageCommand.ClaimReply.class),
+                recordType("dispatch.find-reply", MessageCommand.FindReply.class),
+                recordType("dispatch.call-progress", MessageCommand.CallProgress.class),
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
                 recordType("dispatch.refuse-update", WorkerCommand.RefuseUpdate.class),
@@ -105,10 +140,10 @@ public final class ProtocolTypes {
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
                 update,
                 new CompactType<>(
-                        "dispatch.update-operation",
-                        new UpdateOperation(update.specimen()),
-                        in -> new UpdateOperation(update.read(in)),
-                        (out, each) -> update.write(out, each.command())),
+                        "dispatch.refusable-operation",
+                        new RefusableOperation(update.specimen()),
+                        in -> new RefusableOperation(Objects.requireNonNull(in.readCompact("command"))),
+                        (out, each) -> out.writeCompact("command", each.command())),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
                 recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),
                 recordType("dispatch.list-names", RosterQuery.ListNames.class),

@@ -21,6 +21,11 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         return name -> false;
     }
 
+    /** False if the caller goes on to wait for a later change, whose save covers this one. */
+    default boolean awaitsStore() {
+        return true;
+    }
+
     /** Whether this answer only asks the caller to try again, so that the store need not confirm it. */
     default boolean isConflict(R answer) {
         return false;

@@ -119,7 +119,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public EntryProcessor<Integer, Roster, @Nullable Integer> operation() {
-            return new UpdateOperation(this);
+            return new RefusableOperation(this);
         }
     }
 

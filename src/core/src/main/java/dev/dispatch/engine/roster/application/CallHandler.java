@@ -28,6 +28,7 @@ final class CallHandler {
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final DueTurns dueTurns;
+    private final MessageHandler messages;
     private final RosterStatistics statistics;
     private final TurnLoopNotifier home;
 
@@ -37,6 +38,7 @@ final class CallHandler {
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             DueTurns dueTurns,
+            MessageHandler messages,
             RosterStatistics statistics,
             TurnLoopNotifier home) {
         this.roster = roster;
@@ -44,6 +46,7 @@ final class CallHandler {
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.dueTurns = dueTurns;
+        this.messages = messages;
         this.statistics = statistics;
         this.home = home;
     }
@@ -60,6 +63,7 @@ final class CallHandler {
         Map<String, NewWorker> byName = new LinkedHashMap<>();
         batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
         deferWakeUp(now);
+        byName.keySet().forEach(messages::keepWorker);
         return roster.enlistAbsent(
                 command,
                 byName.keySet(),
@@ -85,6 +89,7 @@ final class CallHandler {
         deferWakeUp(now);
         statistics.recordWaitIfOverdue(slot, now);
         lifecycle.update(slot, entry, state, isEqual, next, now);
+        messages.keepWorker(name);
         return remember(command, UpdateResult.MADE, now);
     }
 

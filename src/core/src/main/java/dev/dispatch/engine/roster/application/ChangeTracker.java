@@ -1,5 +1,7 @@
 package dev.dispatch.engine.roster.application;
 
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.MailChange;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.Objects;
 import java.util.function.IntSupplier;
@@ -103,6 +105,29 @@ final class ChangeTracker {
             log.advance(worker.endedAt());
             log.queue(worker.name(), worker, false);
         }
+    }
+
+    boolean hasStore() {
+        return log != null;
+    }
+
+    /** Records a new message. If its sender waits for the store, the message waits too. */
+    void messageArrived(Envelope envelope) {
+        if (log != null) {
+            log.queueArrival(envelope, isCallerWaiting);
+        }
+    }
+
+    void mailChanged(MailChange change) {
+        if (log != null) {
+            log.queue(change);
+        }
+    }
+
+    /** Null unless the store lacks the arrival of this message. */
+    UnsavedMail.@Nullable Change unsavedArrival(Envelope envelope) {
+        UnsavedMail.Change change = log == null ? null : log.mail().find(envelope.identity());
+        return change != null && change.arrival() > log().storedMark().number() ? change : null;
     }
 
     /** See {@link SaveLog#isComparedIn}; true without a store. */

@@ -14,7 +14,7 @@ import java.util.UUID;
  *   <li>After the first crash, the turn runs again at once.
  *   <li>After the second crash in a row, the worker is a suspect. It waits 10 s, so the lost instances have time to restart.
  *       Each instance then runs one suspect at a time.
- *   <li>After the third crash in a row, the worker is paused.
+ *   <li>After the third crash in a row, the worker is paused. If it was handling a message, that message becomes a dead letter instead.
  * </ol>
  */
 final class CrashSuspicion {
@@ -28,7 +28,9 @@ final class CrashSuspicion {
     /** Adds the consequences of a crash to the next entry of a running worker. */
     static void countCrash(WorkerEntry entry, EntryBuilder next, long now) {
         next.crashes = entry.crashes() + 1;
-        if (entry.isSuspect()) {
+        if (entry.isSuspect() && entry.isReceiving()) {
+            clear(next);
+        } else if (entry.isSuspect()) {
             String reason = "Paused, as an instance ended or ran out of memory during this turn, " + next.crashes
                     + " times in a row";
             next.paused = true;

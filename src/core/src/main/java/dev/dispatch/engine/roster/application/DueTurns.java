@@ -1,5 +1,6 @@
 package dev.dispatch.engine.roster.application;
 
+import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Exchange.Answer;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Hands out the due turns of a roster, the oldest deadline first. It skips a turn that is blocked, because the turn waits for
@@ -28,6 +30,7 @@ final class DueTurns {
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
     private final RunningAttempts attempts;
+    private final MessageHandler messages;
     private final RosterStatistics statistics;
 
     /** The workers that the last hand-out skipped because the store did not have a call yet. */
@@ -40,11 +43,13 @@ final class DueTurns {
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
             RunningAttempts attempts,
+            MessageHandler messages,
             RosterStatistics statistics) {
         this.workers = workers;
         this.lifecycle = lifecycle;
         this.changes = changes;
         this.attempts = attempts;
+        this.messages = messages;
         this.statistics = statistics;
     }
 
@@ -55,7 +60,7 @@ final class DueTurns {
         if (!changes.isComparedIn(exchange.epoch())) {
             // This replica may be stale, so all turns wait until it is compared with the store
             long recheckAt = Math.max(deadlines.earliest(), now + SAVE_RECHECK_MILLIS);
-            return new Answer(List.of(), revoked, recheckAt, Roster.NEVER, false, false, true);
+            return new Answer(List.of(), revoked, recheckAt, Roster.NEVER, false, false, true, RosterNews.NONE);
         }
         blockedByCalls = new HashSet<>();
         lastHandOutAt = now;
@@ -68,8 +73,10 @@ final class DueTurns {
             int slot = deadlines.first();
             String name = workers.name[slot];
             WorkerEntry entry = workers.entry(slot);
+            Envelope message = nextMessage(slot, request, now);
+            boolean awaitsSend = message != null && mustWait(message, request);
             boolean awaitsCall = request.awaitsCalls() && changes.isAwaited(name);
-            boolean awaitsSave = awaitsCall || (request.awaitsStore() && changes.isUnsaved(name));
+            boolean awaitsSave = awaitsCall || awaitsSend || (request.awaitsStore() && changes.isUnsaved(name));
             boolean isBlocked = awaitsSave || attempts.hasOrphan(name);
             if (!isBlocked && entry.isSuspect()) {
                 suspects++;
@@ -77,7 +84,13 @@ final class DueTurns {
             }
             if (!isBlocked && due.size() < request.limit()) {
                 statistics.recordWait(slot, now);
-                lifecycle.begin(slot, entry, exchange.firstToken() + due.size(), exchange);
+                lifecycle.begin(
+                        slot,
+                        entry,
+                        exchange.firstToken() + due.size(),
+                        exchange,
+                        message,
+                        message != null && messages.isRepeat(message, now));
                 due.add(workers.asStored(slot));
                 continue;
             }
@@ -94,7 +107,23 @@ final class DueTurns {
         }
         long nextTurnAt = unsaved < MAX_UNSAVED_SKIPPED ? Math.min(recheckAt, deadlines.earliest()) : recheckAt;
         deadlines.restoreSkipped();
-        return new Answer(due, revoked, nextTurnAt, waitingSince, suspects > 0, unsaved > 0, true);
+        return new Answer(due, revoked, nextTurnAt, waitingSince, suspects > 0, unsaved > 0, true, RosterNews.NONE);
+    }
+
+    /** Chooses what a due worker does next: whatever has been due for longer, so neither starves. Null for the scheduled turn. */
+    private @Nullable Envelope nextMessage(int slot, Request request, long now) {
+        Envelope message = workers.firstMessage(slot);
+        if (message == null) {
+            return null;
+        }
+        long turnAt = workers.scheduledAt(slot, message);
+        return turnAt < message.dueAt() || (turnAt <= now && mustWait(message, request)) ? null : message;
+    }
+
+    /** Only the message's own arrival counts, so later sends hold nothing up. */
+    private boolean mustWait(Envelope message, Request request) {
+        UnsavedMail.Change arrival = changes.unsavedArrival(message);
+        return arrival != null && (request.awaitsStore() || (request.awaitsCalls() && arrival.isAwaited()));
     }
 
     /** Whether the due turn of a worker has recently had to wait for the save of a call. */

@@ -3,6 +3,8 @@ package dev.dispatch.engine.roster.application;
 import dev.dispatch.engine.history.Activity;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.Mailboxes;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerColumns;
 import dev.dispatch.engine.roster.WorkerQuery;
@@ -28,6 +30,9 @@ final class EntryColumns extends WorkerColumns {
     /** The slots whose last change is not queued for the store; see {@link ChangeTracker#saveLater}. */
     final BitSet deferred = new BitSet();
 
+    /** {@link #refresh} must follow each change of the first message of a worker. */
+    final Mailboxes mailboxes = new Mailboxes();
+
     private final PackedEntries entries = new PackedEntries();
     private final BitSet running = new BitSet();
     private final LongConsumer onDeadline;
@@ -51,6 +56,11 @@ final class EntryColumns extends WorkerColumns {
     /** Stores an entry and updates the indexes. {@link #nextTurnAt} must be set before. */
     void set(int slot, WorkerEntry entry) {
         write(slot, entry);
+        refresh(slot);
+    }
+
+    /** Updates the index of deadlines. */
+    void refresh(int slot) {
         deadlines.update(slot);
         onDeadline.accept(dueAt(slot));
     }
@@ -86,6 +96,8 @@ final class EntryColumns extends WorkerColumns {
             case OVERDUE -> isOverdue(slot, filter.now());
             case RUNNING -> entry != null && entry.attempt() != null;
             case PAUSED -> entry != null && entry.paused();
+            case GAVE_UP -> entry != null && entry.hasGivenUp();
+            case HAS_MESSAGES -> firstMessage(slot) != null;
             case FAILING ->
                 entry != null
                         && entry.failure() != null
@@ -106,17 +118,32 @@ final class EntryColumns extends WorkerColumns {
     }
 
     /** When the next attempt may begin; {@link Roster#NEVER} for a running or paused worker, and for an unused slot. */
-    private long dueAt(int slot) {
+    long dueAt(int slot) {
         if (slot >= size()) {
             return Roster.NEVER;
         }
         WorkerEntry entry = entryIfUnpacked(slot);
         if (entry == null) {
-            return nextTurnAt[slot];
+            return turnOrMessageAt(slot);
         }
         return WorkerLifecycle.Event.BEGIN.isAllowedFor(entry)
-                ? Math.max(nextTurnAt[slot], entry.heldUntil())
+                ? Math.max(turnOrMessageAt(slot), entry.heldUntil())
                 : Roster.NEVER;
+    }
+
+    private long turnOrMessageAt(int slot) {
+        Envelope message = firstMessage(slot);
+        return message == null ? nextTurnAt[slot] : Math.min(message.dueAt(), scheduledAt(slot, message));
+    }
+
+    /** When the scheduled turn of a worker with this first message is due. */
+    long scheduledAt(int slot, Envelope message) {
+        return message.status() == Envelope.Status.CREATING ? Roster.NEVER : nextTurnAt[slot];
+    }
+
+    @Nullable
+    Envelope firstMessage(int slot) {
+        return mailboxes.waiting() == 0 ? null : mailboxes.first(name[slot]);
     }
 
     /** The slots of the workers with an attempt. */

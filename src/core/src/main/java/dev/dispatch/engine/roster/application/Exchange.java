@@ -98,9 +98,23 @@ public record Exchange(
             long waitingSince,
             boolean hasSuspect,
             boolean awaitsSave,
-            boolean isAtHome) {
+            boolean isAtHome,
+            RosterNews news) {
         public Answer(long[] revoked) {
-            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, false);
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, false, RosterNews.NONE);
+        }
+
+        /** This answer with news, and with the time at which the roster needs an exchange even if no turn is due. */
+        Answer with(RosterNews latest, long exchangeAt) {
+            return new Answer(
+                    due,
+                    revoked,
+                    Math.min(nextTurnAt, exchangeAt),
+                    waitingSince,
+                    hasSuspect,
+                    awaitsSave,
+                    isAtHome,
+                    latest);
         }
     }
 
@@ -108,6 +122,9 @@ public record Exchange(
     public interface Watcher {
         /** A turn is due at this time, earlier than the last answer or call said. */
         void dueAt(long time);
+
+        /** A message can be handled, or there are {@link RosterNews}. The next exchange should not wait for a batch. */
+        default void needsExchange() {}
 
         /** The attempt with this token must not begin any more, because its worker was paused or terminated. */
         void withdrawn(long token);

@@ -15,6 +15,7 @@ final class ExchangeHandler {
     private final RunningAttempts attempts;
     private final DueTurns dueTurns;
     private final OutboxHandler outbox;
+    private final MessageHandler messages;
     private final VersionClock versions;
     private final TurnLoopNotifier home;
 
@@ -26,12 +27,14 @@ final class ExchangeHandler {
             RunningAttempts attempts,
             DueTurns dueTurns,
             OutboxHandler outbox,
+            MessageHandler messages,
             VersionClock versions,
             TurnLoopNotifier home) {
         this.roster = roster;
         this.attempts = attempts;
         this.dueTurns = dueTurns;
         this.outbox = outbox;
+        this.messages = messages;
         this.versions = versions;
         this.home = home;
     }
@@ -60,9 +63,12 @@ final class ExchangeHandler {
         }
         versions.setInMinority(request.isInMinority());
 
-        home.detach(); // the answer has the next deadline, so the changes below need no announcement
+        // The answer has the next deadline, so the changes below need no announcement
+        home.beginExchange(watcher != null);
+        messages.expire(exchange.now());
         long[] revoked = attempts.reconcile(exchange);
-        Answer answer = dueTurns.handOut(exchange, request, revoked);
+        Answer answer = dueTurns.handOut(exchange, request, revoked)
+                .with(home.takeNews(messages.hasFollowUps()), messages.nextCleanupAt());
         home.attach(watcher, answer.nextTurnAt());
 
         if (watcher != null && !wasWatched) {

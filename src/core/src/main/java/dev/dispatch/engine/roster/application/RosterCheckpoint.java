@@ -20,4 +20,5 @@ public record RosterCheckpoint(
         boolean isFull,
         List<String> skipped,
         List<OutboxReceipt> receipts,
+        CheckpointMail mail,
         List<Acknowledgment> acknowledgments) {}

@@ -21,6 +21,7 @@ import java.util.function.BinaryOperator;
 final class RunningAttempts {
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;
+    private final MessageHandler messages;
     private final RosterStatistics statistics;
     private final TurnLoopNotifier home;
     private final CrashSuspicion suspicion = new CrashSuspicion();
@@ -32,9 +33,14 @@ final class RunningAttempts {
     private boolean isMerged;
 
     RunningAttempts(
-            EntryColumns workers, WorkerLifecycle lifecycle, RosterStatistics statistics, TurnLoopNotifier home) {
+            EntryColumns workers,
+            WorkerLifecycle lifecycle,
+            MessageHandler messages,
+            RosterStatistics statistics,
+            TurnLoopNotifier home) {
         this.workers = workers;
         this.lifecycle = lifecycle;
+        this.messages = messages;
         this.statistics = statistics;
         this.home = home;
     }
@@ -68,12 +74,40 @@ final class RunningAttempts {
         if (entry == null || !result.belongsTo(entry.attempt())) {
             return;
         }
-        statistics.recordResult(result, now);
+        if (result.outcome() != TurnResult.Outcome.POSTPONED) {
+            statistics.recordResult(result, now);
+        }
+        if (result.outcome() == TurnResult.Outcome.OUT_OF_MEMORY) {
+            crash(slot, entry, now);
+        } else if (entry.isReceiving()) {
+            messages.endAttempt(slot, entry, result, now);
+        } else {
+            endTurn(slot, entry, result, now, mustSave || result.effects() != null);
+        }
+        messages.commitEffects(result, now);
+    }
+
+    private void endTurn(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         switch (result.outcome()) {
             case COMPLETED -> lifecycle.complete(slot, entry, result, now, mustSave);
             case FINISHED -> lifecycle.finish(slot, entry, result, now);
-            case FAILED -> lifecycle.fail(slot, entry, result, now, mustSave);
-            case OUT_OF_MEMORY -> lifecycle.crash(slot, entry, now);
+            case GAVE_UP -> lifecycle.giveUp(slot, entry, result, now);
+            case SKIPPED -> lifecycle.skip(slot, entry, result, now);
+            default -> lifecycle.fail(slot, entry, result, now, mustSave);
+        }
+        if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
+            home.reportGaveUp(new RosterNews.GaveUp(result.name(), entry.failedAttempts() + 1, result.failure()));
+        }
+    }
+
+    private void crash(int slot, WorkerEntry entry, long now) {
+        lifecycle.crash(slot, entry, now);
+        if (entry.isSuspect() && entry.isReceiving()) {
+            messages.giveUpFirst(
+                    slot,
+                    "An instance ended or ran out of memory during this message, " + (entry.crashes() + 1)
+                            + " times in a row",
+                    now);
         }
     }
 
@@ -105,7 +139,7 @@ final class RunningAttempts {
             if (!isLost(attempt, exchange, running)) {
                 running.remove(attempt.token());
             } else if (!attempt.process().equals(exchange.process()) && suspicion.hasCrashed(attempt.process())) {
-                lifecycle.crash(slot, entry, exchange.now());
+                crash(slot, entry, exchange.now());
             } else {
                 lifecycle.abandon(slot, entry); // an answer was lost, or the process has stopped gracefully
             }
@@ -145,7 +179,9 @@ final class RunningAttempts {
     long earliestRevived() {
         return isMerged
                 ? Arrays.stream(workers.running())
-                        .mapToLong(slot -> workers.nextTurnAt[slot])
+                        .mapToLong(slot -> Math.min(
+                                workers.nextTurnAt[slot],
+                                workers.entry(slot).runningAttempt().since()))
                         .reduce(Roster.NEVER, Math::min)
                 : Roster.NEVER;
     }

@@ -1,5 +1,11 @@
 package dev.dispatch.engine.roster.application;
 
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.MailChange;
+import dev.dispatch.engine.mailbox.Mailboxes;
+import dev.dispatch.engine.mailbox.RemovedMessage;
+import dev.dispatch.engine.mailbox.Reply;
+import dev.dispatch.engine.mailbox.UsedKey;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -7,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -67,7 +74,7 @@ public final class SaveLog {
      *
      * @param end the number of the present mark
      * @param comparedIn see {@link #isComparedIn}; negative until the store has the mark of the load
-     * @param unsaved how many workers the next checkpoint has
+     * @param unsaved how many workers and changes of mail the next checkpoint has
      */
     public record Summary(
             long load, Mark stored, long end, long comparedIn, boolean needsSave, int unsaved, int rejected) {
@@ -90,7 +97,9 @@ public final class SaveLog {
             List<Change> unsaved,
             List<Change> rejected,
             List<OutboxReceipt> receipts,
-            long[] receiptNumbers) {}
+            long[] receiptNumbers,
+            List<UnsavedMail.Change> mail,
+            List<UnsavedMail.Omission> omissions) {}
 
     private final long load;
     private Mark mark;
@@ -108,6 +117,7 @@ public final class SaveLog {
     private long fullFrom;
 
     private final UnsavedWorkers unsaved = new UnsavedWorkers();
+    private final UnsavedMail mail = new UnsavedMail();
 
     /** The rows of the outbox that are applied but not deleted yet, each with the number of its change. */
     private final Map<OutboxReceipt, Long> receipts = new LinkedHashMap<>();
@@ -134,6 +144,7 @@ public final class SaveLog {
         required = copy.required();
         fullFrom = copy.fullFrom();
         unsaved.restore(copy);
+        mail.restore(copy);
         for (int i = 0; i < copy.receiptNumbers().length; i++) {
             receipts.put(copy.receipts().get(i), copy.receiptNumbers()[i]);
         }
@@ -151,7 +162,9 @@ public final class SaveLog {
                 List.copyOf(unsaved.queued()),
                 List.copyOf(unsaved.rejected()),
                 List.copyOf(receipts.keySet()),
-                receipts.values().stream().mapToLong(Long::longValue).toArray());
+                receipts.values().stream().mapToLong(Long::longValue).toArray(),
+                List.copyOf(mail.changes()),
+                mail.omissions());
     }
 
     /** Identifies the load that this roster comes from. The roster knows no command from before it. */
@@ -176,7 +189,7 @@ public final class SaveLog {
                 mark.number(),
                 comparedIn,
                 needsSave(),
-                unsaved.queued().size() + (isFull() ? workers : 0),
+                unsaved.queued().size() + mail.changes().size() + (isFull() ? workers : 0),
                 unsaved.rejected().size());
     }
 
@@ -210,6 +223,31 @@ public final class SaveLog {
         advance(name.hashCode());
         required = mark.number();
         unsaved.queue(name, required, ended, isAwaited);
+    }
+
+    /** Queues a message that the store cannot have yet. */
+    void queueArrival(Envelope envelope, boolean isAwaited) {
+        advance(envelope.id().getLeastSignificantBits());
+        required = mark.number();
+        mail.addArrival(envelope, required, isAwaited);
+    }
+
+    void queue(MailChange change) {
+        advance(Mark.mix(
+                change.identity().hashCode(),
+                change instanceof Envelope envelope
+                        ? envelope.dueAt() + envelope.status().ordinal()
+                        : 0));
+        required = mark.number();
+        long lastCheckpoint = stored.number();
+        for (Mark checkpoint : checkpoints) {
+            lastCheckpoint = Math.max(lastCheckpoint, checkpoint.number());
+        }
+        mail.add(change, required, lastCheckpoint);
+    }
+
+    UnsavedMail mail() {
+        return mail;
     }
 
     /** Bounds the size of the log during a long outage. {@code workers} is the number of living workers. */
@@ -272,26 +310,45 @@ public final class SaveLog {
         if (needsSave()) {
             advance(1); // so that two checkpoints never have the same mark
             checkpoints.add(mark);
+            if (!unsaved.rejected().isEmpty()) {
+                mail.omit(mark.number(), unsaved::isRejected);
+            }
         }
     }
 
     /** Null if the store needs nothing. */
     @Nullable
-    RosterCheckpoint checkpoint(Roster roster) {
+    RosterCheckpoint checkpoint(Roster roster, Mailboxes mailboxes) {
         if (!needsSave()) {
             return null;
         }
         recordCheckpoint();
         List<String> skipped =
                 isFull() ? unsaved.rejected().stream().map(Change::name).toList() : List.of();
+        Set<String> omitted = mail.omittedFrom(mark.number());
+        List<Envelope> messages = isFull()
+                ? mailboxes
+                        .all()
+                        .filter(message -> !unsaved.isRejected(message.name()))
+                        .toList()
+                : mail.select(Envelope.class, omitted);
+        List<Acknowledgment> acknowledgments = new ArrayList<>(callers.acknowledgments(unsaved.rejected()));
+        mail.select(Reply.class, omitted).forEach(reply -> acknowledgments.add(Acknowledgment.of(reply, true)));
         return new RosterCheckpoint(
                 stored,
                 mark,
                 unsaved.rows(roster, isFull()),
                 isFull(),
                 skipped,
-                List.copyOf(receipts.keySet()),
-                callers.acknowledgments(unsaved.rejected()));
+                receipts.keySet().stream()
+                        .filter(row -> !omitted.contains(row.name()))
+                        .toList(),
+                new CheckpointMail(
+                        messages,
+                        mail.select(RemovedMessage.class, omitted),
+                        mail.select(UsedKey.class, omitted),
+                        mail.select(FollowUp.class, omitted)),
+                acknowledgments);
     }
 
     /** See {@link WorkerRoster#compare}. */
@@ -322,7 +379,11 @@ public final class SaveLog {
     private void markSaved(Mark saved) {
         stored = saved;
         checkpoints.removeIf(checkpoint -> checkpoint.number() <= saved.number());
-        receipts.values().removeIf(number -> number <= saved.number());
+        Set<String> omitted = mail.omittedFrom(saved.number());
+        receipts.entrySet()
+                .removeIf(receipt -> receipt.getValue() <= saved.number()
+                        && !omitted.contains(receipt.getKey().name()));
+        mail.removeSaved(saved.number());
         callers.removeSaved(saved.number());
         unsaved.removeSaved(saved.number());
     }

@@ -1,7 +1,11 @@
 package dev.dispatch.engine.roster.application;
 
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.roster.application.Exchange.Watcher;
 import dev.dispatch.engine.roster.application.WorkerEntry.Attempt;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +20,16 @@ final class TurnLoopNotifier {
 
     private long notBefore = Long.MIN_VALUE;
 
+    private boolean hasAskedForExchange;
+
+    /** Whether an exchange of the home is running, whose answer takes the news. */
+    private boolean isAnswering;
+
+    private final List<Envelope> deadLetters = new ArrayList<>();
+    private final List<RosterNews.GaveUp> gaveUp = new ArrayList<>();
+    private final List<Reply> replies = new ArrayList<>();
+    private boolean needsSave;
+
     boolean hasWatcher() {
         return watcher != null;
     }
@@ -23,11 +37,14 @@ final class TurnLoopNotifier {
     void attach(@Nullable Watcher watcher, long knownDeadline) {
         this.watcher = watcher;
         announced = knownDeadline;
+        hasAskedForExchange = false;
+        isAnswering = false;
     }
 
-    /** Stops the notifications, without telling the watcher. */
-    void detach() {
+    /** Stops the notifications until {@link #attach}. Collects news meanwhile, unless this is a backup. */
+    void beginExchange(boolean isWatched) {
         watcher = null;
+        isAnswering = isWatched;
     }
 
     /** Tells the watcher that this roster object is no longer in use here, and detaches it. */
@@ -35,7 +52,7 @@ final class TurnLoopNotifier {
         if (watcher != null) {
             watcher.replaced();
         }
-        detach();
+        watcher = null;
     }
 
     /** Announces a deadline, unless the watcher knows an earlier one. */
@@ -61,5 +78,48 @@ final class TurnLoopNotifier {
         if (attempt != null && watcher != null) {
             watcher.withdrawn(attempt.token());
         }
+    }
+
+    void askForExchange() {
+        if (watcher != null && !hasAskedForExchange) {
+            hasAskedForExchange = true;
+            watcher.needsExchange();
+        }
+    }
+
+    void reportDeadLetter(Envelope deadLetter) {
+        report(() -> deadLetters.add(deadLetter));
+    }
+
+    void reportGaveUp(RosterNews.GaveUp worker) {
+        report(() -> gaveUp.add(worker));
+    }
+
+    void reportReply(Reply reply) {
+        report(() -> replies.add(reply));
+    }
+
+    void askForSave() {
+        report(() -> needsSave = true);
+    }
+
+    private void report(Runnable note) {
+        if (watcher != null || isAnswering) {
+            note.run();
+            askForExchange();
+        }
+    }
+
+    RosterNews takeNews(boolean hasFollowUps) {
+        if (!needsSave && !hasFollowUps && deadLetters.isEmpty() && gaveUp.isEmpty() && replies.isEmpty()) {
+            return RosterNews.NONE;
+        }
+        RosterNews news = new RosterNews(
+                List.copyOf(deadLetters), List.copyOf(gaveUp), List.copyOf(replies), needsSave, hasFollowUps);
+        deadLetters.clear();
+        gaveUp.clear();
+        replies.clear();
+        needsSave = false;
+        return news;
     }
 }

@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param token copied from the {@link WorkerEntry.Attempt}
  * @param turnKey copied from the attempt too
  * @param state the next or last state; null after a failure, and if a worker finishes without one
- * @param next when the next turn is due or, after a failure, the retry
+ * @param next when the next turn is due or, after a failure, the retry. A message that leaves the scheduled turn alone
+ *     returns the present {@link WorkerEntry#deadline}
  * @param failure why the attempt failed; empty if it did not
  * @param tookMillis the duration of the attempt
  * @param trace the id of the attempt's trace; null if there is none
  * @param cause groups similar failures; see {@link FailureGroup}
+ * @param effects null if there are none
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record TurnResult(
@@ -28,10 +30,14 @@ public record TurnResult(
         Outcome outcome,
         int tookMillis,
         @Nullable String trace,
-        long cause) {
+        long cause,
+        @Nullable TurnEffects effects) {
 
     public boolean isFailure() {
-        return outcome == Outcome.FAILED || outcome == Outcome.OUT_OF_MEMORY;
+        return switch (outcome) {
+            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED -> true;
+            case COMPLETED, FINISHED, DUPLICATE, POSTPONED -> false;
+        };
     }
 
     boolean belongsTo(WorkerEntry.@Nullable Attempt attempt) {
@@ -41,12 +47,16 @@ public record TurnResult(
     }
 
     History historyLine(WorkerEntry.Attempt attempt) {
+        String type =
+                attempt.message() == null ? null : attempt.message().message().type();
         History.Outcome ended = switch (outcome) {
-            case COMPLETED -> History.Outcome.COMPLETED;
+            case COMPLETED -> type == null ? History.Outcome.COMPLETED : History.Outcome.RECEIVED;
             case FINISHED -> History.Outcome.FINISHED;
-            case FAILED, OUT_OF_MEMORY -> History.Outcome.FAILED;
+            case DUPLICATE -> History.Outcome.DUPLICATE;
+            case FAILED, OUT_OF_MEMORY, GAVE_UP, SKIPPED, POSTPONED -> History.Outcome.FAILED;
         };
-        return History.of(attempt.since(), tookMillis, ended, attempt.host(), isFailure() ? failure : null, trace);
+        String text = !isFailure() ? type : type == null ? failure : type + ": " + failure;
+        return History.of(attempt.since(), tookMillis, ended, attempt.host(), text, trace);
     }
 
     /** How an attempt has ended. */
@@ -56,6 +66,14 @@ public record TurnResult(
         FINISHED,
         FAILED,
         /** Counts as a crash, because the next attempt may end the process. */
-        OUT_OF_MEMORY
+        OUT_OF_MEMORY,
+        /** Has failed for the last time. A turn pauses its worker, and a message becomes a dead letter. */
+        GAVE_UP,
+        /** A scheduled turn has failed for the last time, and the worker waits for its next turn. */
+        SKIPPED,
+        /** The idempotency key of the message was used before. */
+        DUPLICATE,
+        /** This instance cannot handle the message now, such as one of an unknown type. The attempt does not count. */
+        POSTPONED
     }
 }

@@ -42,6 +42,10 @@ final class UnsavedWorkers {
         rejected.values().removeIf(change -> change.ended() != null);
     }
 
+    boolean isRejected(String name) {
+        return rejected.containsKey(name);
+    }
+
     boolean contains(String name) {
         return queued.containsKey(name) || rejected.containsKey(name);
     }

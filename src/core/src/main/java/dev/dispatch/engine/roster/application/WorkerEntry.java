@@ -2,6 +2,7 @@ package dev.dispatch.engine.roster.application;
 
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.SortKeys;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -100,6 +101,9 @@ public record WorkerEntry(
      * @param cause see {@link FailureGroup}; if 0 is given, the cause is derived from the message
      */
     public record Failure(int attempts, long dueAt, long since, long at, String message, long cause) {
+        /** Begins the message of a turn that has used up its attempts. It is stored, and tells such a pause from others. */
+        static final String GAVE_UP = "Gave up after ";
+
         public Failure {
             cause = cause != 0 ? cause : FailureGroup.cause(0, message, "");
         }
@@ -127,11 +131,13 @@ public record WorkerEntry(
      * A running attempt.
      *
      * @param token a fencing token: the roster accepts only a result with this token
-     * @param turnKey a hash of the numbers that make up the id of the turn
+     * @param turnKey a hash of what the attempt starts from: the turn, the state and the message
      * @param process the process that runs the attempt
-     * @param dueAt the deadline of this attempt
+     * @param dueAt the deadline of this attempt. For a message, that of the next scheduled attempt
      * @param since when the roster handed it out
      * @param trace see {@link NewWorker#trace}; null after the first turn
+     * @param message the message to handle; null for a scheduled turn
+     * @param isRepeat whether the roster has the idempotency key of the message. If not, the store may still have it
      */
     public record Attempt(
             long token,
@@ -140,7 +146,9 @@ public record WorkerEntry(
             String host,
             long dueAt,
             long since,
-            @Nullable String trace) {}
+            @Nullable String trace,
+            @Nullable Envelope message,
+            boolean isRepeat) {}
 
     /**
      * When a worker is due, and why. Times are in epoch milliseconds.
@@ -202,7 +210,7 @@ public record WorkerEntry(
     public boolean equals(@Nullable Object other) {
         return other instanceof WorkerEntry entry
                 && MERGE_ORDER.compare(this, entry) == 0
-                && Objects.equals(attempt, entry.attempt);
+                && (attempt == null) == (entry.attempt == null);
     }
 
     @Override
@@ -236,6 +244,16 @@ public record WorkerEntry(
 
     public boolean isFailing() {
         return failedAttempts() > 0;
+    }
+
+    /** Whether the worker is paused because its turn has used up its attempts. */
+    public boolean hasGivenUp() {
+        return paused && failure != null && isFailing() && failure.message().startsWith(Failure.GAVE_UP);
+    }
+
+    /** Whether the running attempt handles a message. */
+    public boolean isReceiving() {
+        return attempt != null && attempt.message() != null;
     }
 
     /** Whether this worker is suspected of crashing instances; see {@link CrashSuspicion}. */

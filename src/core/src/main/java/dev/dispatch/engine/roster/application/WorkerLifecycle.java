@@ -8,6 +8,7 @@ import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.RUNNI
 import static dev.dispatch.engine.roster.application.WorkerLifecycle.Phase.WAITING;
 
 import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -18,6 +19,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of a worker. Each {@link Event} has one method here, and every change goes through one of these methods.
@@ -43,7 +45,7 @@ final class WorkerLifecycle {
     enum Phase {
         /** The worker waits for its next turn. */
         WAITING,
-        /** An instance has taken an attempt of the turn, and has not reported its result yet. */
+        /** An instance has taken an attempt of the turn or of a message, and has not reported its result yet. */
         RUNNING,
         /** The last attempt has failed, and the worker waits for the retry. */
         FAILING,
@@ -71,6 +73,9 @@ final class WorkerLifecycle {
         BEGIN(from(WAITING, FAILING), to(RUNNING)),
         COMPLETE(from(RUNNING, PAUSING), to(WAITING, PAUSED)),
         FAIL(from(RUNNING, PAUSING), to(FAILING, PAUSED)),
+        GIVE_UP(from(RUNNING, PAUSING), to(PAUSED)),
+        SKIP(from(RUNNING, PAUSING), to(WAITING, PAUSED)),
+        RECEIVE(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         FINISH(from(RUNNING, PAUSING), to(ENDED)),
         CRASH(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
         ABANDON(from(RUNNING, PAUSING), to(WAITING, FAILING, PAUSED)),
@@ -141,13 +146,24 @@ final class WorkerLifecycle {
                 worker.name(), entry, enlistedAt, 0, worker.next().at(), 0, null);
     }
 
-    /** Gives an attempt to the sender of an exchange. The store keeps no attempts, so the mark stays. */
-    void begin(int slot, WorkerEntry entry, long token, Exchange exchange) {
+    /**
+     * Gives an attempt to the sender of an exchange. The store keeps no attempts, so the mark stays.
+     *
+     * @param message null for the scheduled turn
+     */
+    void begin(
+            int slot, WorkerEntry entry, long token, Exchange exchange, @Nullable Envelope message, boolean isRepeat) {
         long dueAt = workers.nextTurnAt[slot];
-        long turnKey = Mark.mix(Mark.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.edit());
+        long turnKey =
+                Mark.mix(Mark.mix(workers.enlistedAt[slot], workers.turns[slot]), entry.checksumWith(entry.state()));
         String trace = traces.find(workers.name[slot]);
+        if (message != null) {
+            turnKey = Mark.mix(turnKey, message.id().getLeastSignificantBits() + (isRepeat ? 1 : 0));
+            trace = message.message().trace();
+        }
         EntryBuilder next = new EntryBuilder(entry);
-        next.attempt = new Attempt(token, turnKey, exchange.process(), exchange.host(), dueAt, exchange.now(), trace);
+        next.attempt = new Attempt(
+                token, turnKey, exchange.process(), exchange.host(), dueAt, exchange.now(), trace, message, isRepeat);
         next.holds = TurnHolds.NONE; // all have expired
         transition(Event.BEGIN, slot, entry, next.build(), dueAt);
     }
@@ -171,7 +187,9 @@ final class WorkerLifecycle {
     private void commitTurn(int slot, WorkerEntry entry, TurnResult result, long dueAt, long now) {
         EntryBuilder next = afterResult(entry, result, now);
         next.state = Objects.requireNonNullElse(result.state(), entry.state());
-        next.lastDueAt = entry.turnDueAt(entry.runningAttempt().dueAt());
+        next.lastDueAt = entry.isReceiving()
+                ? entry.lastDueAt()
+                : entry.turnDueAt(entry.runningAttempt().dueAt());
         next.runs = ManualRuns.NONE;
         next.failure = Failure.resolved(entry.failure());
         next.setSchedule(result.next());
@@ -196,6 +214,64 @@ final class WorkerLifecycle {
         changes.attemptEnded(slot, entry, mustSave);
     }
 
+    /** Pauses a worker whose turn has used up its attempts. The turn stays due, so it runs again after {@link #resume}. */
+    void giveUp(int slot, WorkerEntry entry, TurnResult result, long now) {
+        EntryBuilder next = afterResult(entry, result, now);
+        Failure failure = lastFailure(entry, result, now);
+        next.failure = failure;
+        next.paused = true;
+        next.runs = entry.runs().afterUpdate(true);
+        transition(Event.GIVE_UP, slot, entry, next.build(), failure.dueAt());
+        changes.save(slot);
+    }
+
+    /** Drops a turn that has used up its attempts. The next turn has another id. */
+    void skip(int slot, WorkerEntry entry, TurnResult result, long now) {
+        EntryBuilder next = afterResult(entry, result, now);
+        Failure failure = lastFailure(entry, result, now);
+        next.failure = Failure.resolved(failure);
+        next.lastDueAt = failure.dueAt();
+        next.runs = ManualRuns.NONE;
+        next.setSchedule(result.next());
+        transition(
+                Event.SKIP,
+                slot,
+                entry,
+                next.build(),
+                entry.runs().addsTurn() ? now : result.next().at());
+        workers.turns[slot]++;
+        changes.save(slot);
+    }
+
+    private static Failure lastFailure(WorkerEntry entry, TurnResult result, long now) {
+        int attempts = entry.failedAttempts() + 1;
+        String reason = Failure.GAVE_UP + attempts + (attempts == 1 ? " attempt: " : " attempts: ") + result.failure();
+        return Failure.ofRunningAttempt(entry, reason, result.cause(), now);
+    }
+
+    /**
+     * Ends the attempt of a message, whether or not it has succeeded. The scheduled turn keeps its time, its id and its backoff,
+     * unless the message has moved it. {@link MessageHandler} changes the mailbox.
+     */
+    void receive(int slot, WorkerEntry entry, TurnResult result, long now) {
+        EntryBuilder next = afterResult(entry, result, now);
+        next.state = Objects.requireNonNullElse(result.state(), entry.state());
+        long dueAt = workers.nextTurnAt[slot];
+        long dueBefore = entry.runningAttempt().dueAt();
+        if (result.outcome() == TurnResult.Outcome.COMPLETED && !result.next().equals(entry.deadline(dueBefore))) {
+            boolean wasRunRequested = dueAt != dueBefore || entry.runs().addsTurn();
+            dueAt = wasRunRequested
+                    ? Math.min(now, result.next().at())
+                    : result.next().at();
+            next.edit = result.next().schedule() == entry.schedule() ? entry.edit() : entry.checksumWith(next.state);
+            next.failure = Failure.resolved(entry.failure());
+            next.runs = entry.runs().afterUpdate(result.next().at() <= now);
+            next.setSchedule(result.next());
+        }
+        transition(Event.RECEIVE, slot, entry, next.build(), dueAt);
+        changes.save(slot);
+    }
+
     private EntryBuilder afterResult(WorkerEntry entry, TurnResult result, long now) {
         EntryBuilder next = nextVersion(entry, now);
         next.attempt = null;
@@ -213,7 +289,7 @@ final class WorkerLifecycle {
         next.history = History.of(attempt.since(), 0, History.Outcome.LOST, attempt.host(), null, null)
                 .after(entry.history(), workers.historyDetail());
         CrashSuspicion.countCrash(entry, next, now);
-        transition(Event.CRASH, slot, entry, next.build(), attempt.dueAt());
+        transition(Event.CRASH, slot, entry, next.build(), workers.nextTurnAt[slot]);
         if (entry.isSuspect()) {
             changes.save(slot); // the worker is paused now, which must survive a restart
         } else {
@@ -225,8 +301,7 @@ final class WorkerLifecycle {
     void abandon(int slot, WorkerEntry entry) {
         EntryBuilder next = new EntryBuilder(entry);
         next.attempt = null;
-        transition(
-                Event.ABANDON, slot, entry, next.build(), entry.runningAttempt().dueAt());
+        transition(Event.ABANDON, slot, entry, next.build(), workers.nextTurnAt[slot]);
         changes.saveLater(slot);
     }
 
@@ -256,7 +331,7 @@ final class WorkerLifecycle {
     void runNow(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = nextVersion(entry, now);
         long dueAt = workers.nextTurnAt[slot];
-        if (Phase.of(entry) == RUNNING) {
+        if (Phase.of(entry) == RUNNING && !entry.isReceiving()) {
             next.runs = entry.runs().duringAttempt();
         } else if (now < dueAt) {
             dueAt = now;
@@ -273,11 +348,12 @@ final class WorkerLifecycle {
         changes.save(slot);
     }
 
-    /** Ends a pause. A worker that was paused is no longer suspected of crashes. */
+    /** Ends a pause. A worker that was paused is no longer suspected of crashes, and one that gave up gets all its attempts again. */
     void resume(int slot, WorkerEntry entry, long now) {
         EntryBuilder next = nextVersion(entry, now);
         if (entry.paused()) {
             next.paused = false;
+            next.failure = entry.hasGivenUp() ? Failure.resolved(entry.failure()) : entry.failure();
             CrashSuspicion.clear(next);
         }
         transition(Event.RESUME, slot, entry, next.build(), workers.nextTurnAt[slot]);

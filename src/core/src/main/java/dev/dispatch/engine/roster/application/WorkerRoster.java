@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link WorkerLifecycle} is the state machine of a worker. Read it first.
- *   <li>{@link CallHandler}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into its events.
+ *   <li>{@link CallHandler}, {@link MessageHandler}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into its events.
  *   <li>{@link EntryColumns} holds the workers, and {@link ChangeTracker} records what the store needs.
  * </ul>
  *
@@ -71,6 +71,7 @@ public final class WorkerRoster extends Roster {
     private final ChangeTracker changes;
     private final RosterStatistics statistics;
     private final WorkerLifecycle lifecycle;
+    private final MessageHandler messages;
     private final RunningAttempts attempts;
     private final DueTurns dueTurns;
     private final OutboxHandler outbox;
@@ -93,11 +94,12 @@ public final class WorkerRoster extends Roster {
         changes = new ChangeTracker(workers, log);
         statistics = new RosterStatistics(workers, versions, traces);
         lifecycle = new WorkerLifecycle(this, workers, changes, versions, traces);
-        attempts = new RunningAttempts(workers, lifecycle, statistics, home);
-        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, statistics);
+        messages = new MessageHandler(this, workers, lifecycle, changes, home);
+        attempts = new RunningAttempts(workers, lifecycle, messages, statistics, home);
+        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, messages, statistics);
         outbox = new OutboxHandler(workers, lifecycle, changes);
-        exchanges = new ExchangeHandler(this, attempts, dueTurns, outbox, versions, home);
-        calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, statistics, home);
+        exchanges = new ExchangeHandler(this, attempts, dueTurns, outbox, messages, versions, home);
+        calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, messages, statistics, home);
     }
 
     /**
@@ -163,7 +165,19 @@ public final class WorkerRoster extends Roster {
         if (entry.attempt() != null) {
             attempts.addOrphan(workers.name[slot], entry.attempt());
         }
+        String name = workers.name[slot];
         lifecycle.terminate(slot, entry, now);
+        messages.giveUpAll(name, "The worker was terminated", now);
+    }
+
+    // Messages
+
+    public MessageHandler messages() {
+        return messages;
+    }
+
+    public MailOperations mailOperations() {
+        return new MailOperations(workers, messages, changes);
     }
 
     // Turns
@@ -180,7 +194,9 @@ public final class WorkerRoster extends Roster {
 
     @Override
     public long nextDueAt() {
-        return size() == 0 ? super.nextDueAt() : Math.min(workers.deadlines.earliest(), attempts.earliestRevived());
+        long next =
+                size() == 0 ? super.nextDueAt() : Math.min(workers.deadlines.earliest(), attempts.earliestRevived());
+        return Math.min(next, messages.nextCleanupAt());
     }
 
     @Override
@@ -225,7 +241,7 @@ public final class WorkerRoster extends Roster {
 
     /** Begins a save. Returns null if the store needs nothing. */
     public @Nullable RosterCheckpoint checkpoint() {
-        return saveLog().checkpoint(this);
+        return saveLog().checkpoint(this, workers.mailboxes);
     }
 
     /**
@@ -236,6 +252,7 @@ public final class WorkerRoster extends Roster {
      * @param found the mark that the store had at some time in this epoch of the member list
      */
     public SaveLog.Comparison compare(Mark known, Mark found, long epoch) {
+        messages.wakeForSaved(found);
         SaveLog.Comparison comparison = saveLog().compare(known, found, epoch);
         home.announceDeadline(workers.deadlines.earliest());
         return comparison;
@@ -269,7 +286,7 @@ public final class WorkerRoster extends Roster {
     // Statistics
 
     public Count count() {
-        return statistics.count(bookkeepingBytes());
+        return statistics.count(bookkeepingBytes() + messages.heapBytes());
     }
 
     public RosterOverview overview(long now) {
@@ -316,7 +333,8 @@ public final class WorkerRoster extends Roster {
                 exchanges.processes(),
                 exchanges.latestTokens(),
                 statistics.recentlyEnded(),
-                statistics.activityRows());
+                statistics.activityRows(),
+                messages.snapshot());
     }
 
     /** Restores a replica. The roster takes over the arrays of the snapshot. */
@@ -325,6 +343,7 @@ public final class WorkerRoster extends Roster {
         WorkerRoster roster = new WorkerRoster(log, new TurnLoopNotifier());
         roster.load(snapshot);
         roster.workers.restore(extras);
+        roster.messages.restore(extras.mail());
         roster.versions.setInMinority(extras.isInMinority());
         roster.traces.restore(extras);
         roster.attempts.restore(extras);
@@ -342,10 +361,13 @@ public final class WorkerRoster extends Roster {
         WorkerRoster merged = new WorkerRoster();
         merged.mergeSides(this, other);
         merged.statistics.merge(statistics, other.statistics);
+        MailMerge mail = new MailMerge(merged);
         for (WorkerRoster side : List.of(this, other)) {
             merged.attempts.merge(side.attempts);
             merged.exchanges.merge(side.exchanges);
+            mail.add(side, side.messages.snapshot());
         }
+        merged.messages.restore(mail.result());
         return merged;
     }
 }

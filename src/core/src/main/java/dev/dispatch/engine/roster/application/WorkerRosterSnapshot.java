@@ -32,4 +32,5 @@ public record WorkerRosterSnapshot(
         UUID[] processes,
         long[] latestTokens,
         List<WorkerSnapshot> recentlyEnded,
-        int[] activity) {}
+        int[] activity,
+        MessageHandler.Snapshot mail) {}

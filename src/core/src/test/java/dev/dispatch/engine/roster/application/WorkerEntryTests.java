@@ -25,7 +25,9 @@ class WorkerEntryTests {
             Map.entry(TurnHolds.class, TurnHolds.NONE.forOutbox(7)),
             Map.entry(ManualRuns.class, ManualRuns.NONE.withEarlyRetry()),
             Map.entry(WorkerEntry.Failure.class, new WorkerEntry.Failure(1, 2, 3, 4, "down", 5)),
-            Map.entry(WorkerEntry.Attempt.class, new WorkerEntry.Attempt(1, 2, new UUID(0, 1), "web-1", 3, 4, null)),
+            Map.entry(
+                    WorkerEntry.Attempt.class,
+                    new WorkerEntry.Attempt(1, 2, new UUID(0, 1), "web-1", 3, 4, null, null, false)),
             Map.entry(History.class, History.of(1, 0, History.Outcome.COMPLETED, "web-1", null, null)));
 
     static List<RecordComponent> fields() {

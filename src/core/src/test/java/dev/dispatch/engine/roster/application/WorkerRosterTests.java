@@ -126,7 +126,7 @@ class WorkerRosterTests {
             TurnResult.Outcome outcome,
             int millis) {
         return new TurnResult(
-                name, token, turnKeys.getOrDefault(token, 0L), state, next, failure, outcome, millis, null, 0);
+                name, token, turnKeys.getOrDefault(token, 0L), state, next, failure, outcome, millis, null, 0, null);
     }
 
     private TurnResult success(String name, long token, String state, long next) {

@@ -6,19 +6,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries one copy of an update to a roster without a store. Like a {@link Call}, it lets the owner's answer decide what the backups run.
+ * Carries one copy of an update or a send to a roster without a store. Like a {@link Call}, it lets the owner's answer decide what the backups run.
  */
-public final class UpdateOperation implements EntryProcessor<Integer, Roster, @Nullable Integer> {
+public final class RefusableOperation implements EntryProcessor<Integer, Roster, @Nullable Integer> {
     private static final long serialVersionUID = 1;
 
-    private final transient WorkerCommand.UpdateWorker command;
+    private final transient RosterCommand<Integer> command;
     private transient volatile @Nullable RosterCommand<Integer> backupCommand;
 
-    UpdateOperation(WorkerCommand.UpdateWorker command) {
+    public RefusableOperation(RosterCommand<Integer> command) {
         this.command = command;
     }
 
-    public WorkerCommand.UpdateWorker command() {
+    public RosterCommand<Integer> command() {
         return command;
     }
 

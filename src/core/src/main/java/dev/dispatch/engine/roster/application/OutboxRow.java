@@ -1,7 +1,7 @@
-package dev.dispatch.engine.outbox;
+package dev.dispatch.engine.roster.application;
 
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.application.NewWorker;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id 0 until the row is written
  * @param createdAt the time of the call, in epoch milliseconds
- * @param worker the state and first deadline for ENLIST and PUT; null for the other operations
+ * @param worker the state and first deadline for ENLIST and PUT. For SEND, the worker that the message creates if the name is unknown. Else null
+ * @param message null unless the operation is SEND
  */
 public record OutboxRow(
         long id,
@@ -19,17 +20,24 @@ public record OutboxRow(
         Operation operation,
         long createdAt,
         String name,
-        @Nullable NewWorker worker) {
+        @Nullable NewWorker worker,
+        @Nullable Message message) {
+
+    public OutboxRow(
+            long id, RosterId roster, Operation operation, long createdAt, String name, @Nullable NewWorker worker) {
+        this(id, roster, operation, createdAt, name, worker, null);
+    }
 
     /** The methods of {@code OnCommit}. The names are stored. */
     public enum Operation {
         ENLIST,
         PUT,
         RUN,
-        TERMINATE;
+        TERMINATE,
+        SEND;
 
         /** Empty if this version does not know the name. */
-        static Optional<Operation> named(String name) {
+        public static Optional<Operation> named(String name) {
             return Stream.of(values()).filter(each -> each.name().equals(name)).findAny();
         }
     }

@@ -1,0 +1,103 @@
+package dev.dispatch.engine.mailbox;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The waiting messages and the dead letters of a roster. A worker without messages has no mailbox, and so costs nothing here. Not thread-safe. */
+public final class Mailboxes {
+
+    private final Map<String, Deque<Envelope>> byName = new LinkedHashMap<>();
+    private final Map<UUID, Envelope> deadLetters = new LinkedHashMap<>();
+    private long lastPosition;
+    private int waiting;
+    private long bytes;
+
+    /** Adds a dead letter, or adds a message to the end of its mailbox. */
+    public void add(Envelope envelope) {
+        if (envelope.isDead()) {
+            deadLetters.put(envelope.id(), envelope);
+        } else {
+            byName.computeIfAbsent(envelope.name(), name -> new ArrayDeque<>(2)).add(envelope);
+            waiting++;
+        }
+        skipPositions(envelope.position());
+        bytes += envelope.heapBytes();
+    }
+
+    /** Removes an envelope that is present. This takes constant time for a dead letter, and for the first message of a mailbox. */
+    public void remove(Envelope envelope) {
+        if (envelope.isDead()) {
+            deadLetters.remove(envelope.id());
+        } else {
+            Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
+            mailbox.removeFirstOccurrence(envelope);
+            if (mailbox.isEmpty()) {
+                byName.remove(envelope.name());
+            }
+            waiting--;
+        }
+        bytes -= envelope.heapBytes();
+    }
+
+    public void replaceFirst(Envelope envelope) {
+        Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
+        bytes += envelope.heapBytes() - mailbox.removeFirst().heapBytes();
+        mailbox.addFirst(envelope);
+    }
+
+    /** The message that a worker handles now or next; null if it has none. */
+    public @Nullable Envelope first(String name) {
+        Deque<Envelope> mailbox = byName.get(name);
+        return mailbox == null ? null : mailbox.getFirst();
+    }
+
+    /** A view of a mailbox, in its order. */
+    public Collection<Envelope> of(String name) {
+        Deque<Envelope> mailbox = byName.get(name);
+        return mailbox == null ? List.of() : Collections.unmodifiableCollection(mailbox);
+    }
+
+    /** The first message of each mailbox. */
+    public Stream<Envelope> firsts() {
+        return byName.values().stream().map(Deque::getFirst);
+    }
+
+    public @Nullable Envelope findDeadLetter(UUID id) {
+        return deadLetters.get(id);
+    }
+
+    public Collection<Envelope> deadLetters() {
+        return Collections.unmodifiableCollection(deadLetters.values());
+    }
+
+    /** All waiting messages and dead letters. */
+    public Stream<Envelope> all() {
+        return Stream.concat(byName.values().stream().flatMap(Deque::stream), deadLetters.values().stream());
+    }
+
+    public long lastPosition() {
+        return lastPosition;
+    }
+
+    /** Makes {@link #lastPosition} at least this high. */
+    public void skipPositions(long position) {
+        lastPosition = Math.max(lastPosition, position);
+    }
+
+    public int waiting() {
+        return waiting;
+    }
+
+    public long heapBytes() {
+        return bytes;
+    }
+}

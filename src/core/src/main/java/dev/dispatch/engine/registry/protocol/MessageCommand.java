@@ -1,0 +1,96 @@
+package dev.dispatch.engine.registry.protocol;
+
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.mailbox.Message;
+import dev.dispatch.engine.mailbox.Reply;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.application.MessageHandler;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerRoster;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The commands and queries of senders of messages. */
+public interface MessageCommand extends WorkerCommand<Integer> {
+
+    /** Answers the ordinal of the result of {@link MessageHandler#send}. A refusal is remembered too, so a late copy cannot overturn it. */
+    record Send(UUID command, Message message, @Nullable NewWorker initial, int limit, long now)
+            implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(
+                            command,
+                            now,
+                            () -> roster.messages()
+                                    .send(message, initial, limit, now)
+                                    .ordinal());
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return message.name()::equals;
+        }
+
+        @Override
+        public boolean awaitsStore() {
+            return message.caller() == null;
+        }
+
+        @Override
+        public boolean isConflict(Integer answer) {
+            return answer != MessageHandler.SendResult.ACCEPTED.ordinal();
+        }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return isConflict(answer) ? new Refuse(command, answer, now) : this;
+        }
+
+        @Override
+        public EntryProcessor<Integer, Roster, @Nullable Integer> operation() {
+            return new RefusableOperation(this);
+        }
+    }
+
+    /** Replays a {@link Send} that the owner has refused. A backup that has missed a change might accept the message. */
+    record Refuse(UUID command, int answer, long now) implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands().once(command, now, () -> answer);
+        }
+    }
+
+    /** Answers 1 if {@link MessageHandler#claim} confirms the reply, else 0. */
+    record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(command, now, () -> roster.messages().claim(message, token) ? 1 : 0);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return name::equals;
+        }
+    }
+
+    /** If there is no reply and the message does not wait either, then the roster has lost track of the call. */
+    record CallProgress(@Nullable Reply reply, boolean isWaiting) {}
+
+    record FindReply(String name, UUID message) implements RosterQuery<CallProgress> {
+
+        @Override
+        public CallProgress run(Roster roster) {
+            WorkerRoster workers = (WorkerRoster) roster;
+            boolean isWaiting = workers.mailOperations().mailbox(name).stream()
+                    .anyMatch(
+                            each -> each.id().equals(message) && each.message().caller() != null);
+            return new CallProgress(workers.messages().findReply(message), isWaiting);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package dev.dispatch.engine.roster.application;
+
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.MailCount;
+import dev.dispatch.engine.mailbox.Mailboxes;
+import dev.dispatch.engine.table.NameIndex;
+import java.util.Collection;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What an operator can see of the messages of a roster, and do with them. Callers must deduplicate their commands. */
+public final class MailOperations {
+
+    private final EntryColumns workers;
+    private final Mailboxes mailboxes;
+    private final MessageHandler messages;
+    private final ChangeTracker changes;
+
+    MailOperations(EntryColumns workers, MessageHandler messages, ChangeTracker changes) {
+        this.workers = workers;
+        this.mailboxes = workers.mailboxes;
+        this.messages = messages;
+        this.changes = changes;
+    }
+
+    /** A view of the waiting messages of a worker, in their order. */
+    public Collection<Envelope> mailbox(String name) {
+        return mailboxes.of(name);
+    }
+
+    public Stream<Envelope> deadLetters() {
+        return mailboxes.deadLetters().stream().filter(each -> !messages.isHidden(each));
+    }
+
+    public MailCount count() {
+        long oldest = mailboxes
+                .firsts()
+                .mapToLong(first -> first.message().sentAt())
+                .min()
+                .orElse(Long.MAX_VALUE);
+        return new MailCount(mailboxes.waiting(), oldest, deadLetters().count());
+    }
+
+    /**
+     * Moves a dead letter to the end of its mailbox, or makes the retry of a first message due now. Returns false if there is no such message, or
+     * if {@link MessageHandler#send} would refuse it.
+     */
+    public boolean retry(String name, UUID id, @Nullable NewWorker initial, int limit, long now) {
+        Envelope envelope = findIdle(name, id);
+        if (envelope == null) {
+            return false;
+        }
+        if (envelope.equals(mailboxes.first(name))) {
+            messages.replaceFirst(envelope.postponed(envelope.failure(), Math.min(envelope.dueAt(), now)));
+            return true;
+        }
+        if (!envelope.isDead() || messages.check(name, initial, limit) != MessageHandler.SendResult.ACCEPTED) {
+            return false;
+        }
+        mailboxes.remove(envelope);
+        changes.mailChanged(messages.append(envelope.message(), initial, now));
+        return true;
+    }
+
+    /** Removes a dead letter or a waiting message. Returns false if there is none, or if it is being handled. */
+    public boolean discard(String name, UUID id, long now) {
+        Envelope envelope = findIdle(name, id);
+        if (envelope == null) {
+            return false;
+        }
+        messages.remove(envelope);
+        messages.reply(envelope, 0, null, "An operator has discarded the message", now);
+        return true;
+    }
+
+    private @Nullable Envelope findIdle(String name, UUID id) {
+        Envelope dead = mailboxes.findDeadLetter(id);
+        if (dead != null) {
+            return dead.name().equals(name) && !messages.isHidden(dead) ? dead : null;
+        }
+        int slot = workers.find(name);
+        int running = slot != NameIndex.ABSENT && workers.entry(slot).isReceiving() ? 1 : 0;
+        return mailboxes.of(name).stream()
+                .skip(running)
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElse(null);
+    }
+}

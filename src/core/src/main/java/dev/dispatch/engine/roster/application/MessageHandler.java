@@ -1,0 +1,403 @@
+package dev.dispatch.engine.roster.application;
+
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.Mailboxes;
+import dev.dispatch.engine.mailbox.Message;
+import dev.dispatch.engine.mailbox.RemovedMessage;
+import dev.dispatch.engine.mailbox.Replies;
+import dev.dispatch.engine.mailbox.Reply;
+import dev.dispatch.engine.mailbox.UsedKey;
+import dev.dispatch.engine.mailbox.UsedKeys;
+import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.table.NameIndex;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for the messages of a roster. A message waits in the mailbox of its worker, {@link DueTurns} hands it out like a turn, and {@link
+ * #endAttempt} removes it. The new state, the removal, the idempotency key and the follow-ups are one change, which one transaction saves.
+ *
+ * <p>Only a living worker has a mailbox. A message that cannot be handled becomes a dead letter, so none is dropped silently.
+ */
+public final class MessageHandler {
+
+    /** Expired keys and replies wait this long for an exchange that is due anyway. */
+    private static final long CLEANUP_DELAY_MILLIS = 5_000;
+
+    /** The estimated heap for a follow-up or another unsaved change. */
+    private static final long CHANGE_BYTES = 600;
+
+    /** The answer to a send. {@link #ACCEPTED} comes last, because a merge keeps the highest answer to a command. */
+    public enum SendResult {
+        NO_WORKER,
+        FULL,
+        ACCEPTED
+    }
+
+    /** A copy for another replica. */
+    public record Snapshot(
+            List<Envelope> messages,
+            long lastPosition,
+            List<Reply> replies,
+            List<UsedKey> keys,
+            List<FollowUp> followUps) {}
+
+    private final Roster roster;
+    private final EntryColumns workers;
+    private final Mailboxes mailboxes;
+    private final WorkerLifecycle lifecycle;
+    private final ChangeTracker changes;
+    private final TurnLoopNotifier home;
+    private final Replies replies = new Replies();
+
+    // Both stay empty with a store. Keys and follow-ups then wait in UnsavedMail, until the store has them
+    private final UsedKeys keys = new UsedKeys();
+    private final Map<UUID, FollowUp> followUps = new LinkedHashMap<>();
+
+    MessageHandler(
+            Roster roster,
+            EntryColumns workers,
+            WorkerLifecycle lifecycle,
+            ChangeTracker changes,
+            TurnLoopNotifier home) {
+        this.roster = roster;
+        this.workers = workers;
+        this.mailboxes = workers.mailboxes;
+        this.lifecycle = lifecycle;
+        this.changes = changes;
+        this.home = home;
+    }
+
+    // Sending
+
+    /**
+     * Adds a message to a mailbox with fewer than {@code limit} messages. The caller must deduplicate its commands.
+     *
+     * @param initial the worker to create if there is none; null to refuse the message then
+     */
+    public SendResult send(Message message, @Nullable NewWorker initial, int limit, long now) {
+        SendResult result = check(message.name(), initial, limit);
+        if (result == SendResult.ACCEPTED) {
+            if (changes.isCallerWaiting()) {
+                home.deferUntil(now + DueTurns.SAVE_RECHECK_MILLIS);
+            }
+            changes.messageArrived(append(message, initial, now));
+            if (!changes.isCallerWaiting()) {
+                wakeIfDue(message.name(), now);
+            }
+        }
+        return result;
+    }
+
+    /** Like {@link #send}, for a sender that has committed and cannot be refused. Returns false if the mailbox is full. */
+    public boolean forward(Message message, @Nullable NewWorker initial, int limit, long now) {
+        SendResult result = send(message, initial, limit, now);
+        if (result == SendResult.NO_WORKER) {
+            addDeadLetter(
+                    new Envelope(message, mailboxes.lastPosition() + 1, Envelope.Status.WAITING, now),
+                    "There is no such worker",
+                    0,
+                    now);
+        }
+        return result != SendResult.FULL;
+    }
+
+    SendResult check(String name, @Nullable NewWorker initial, int limit) {
+        if (initial == null && workers.find(name) == NameIndex.ABSENT) {
+            return SendResult.NO_WORKER;
+        }
+        return mailboxes.of(name).size() < limit ? SendResult.ACCEPTED : SendResult.FULL;
+    }
+
+    Envelope append(Message message, @Nullable NewWorker initial, long now) {
+        Envelope.Status status =
+                initial != null && create(initial, now) ? Envelope.Status.CREATING : Envelope.Status.WAITING;
+        Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, now);
+        mailboxes.add(envelope);
+        refresh(message.name());
+        return envelope;
+    }
+
+    private boolean create(NewWorker worker, long now) {
+        return roster.enlistIfAbsent(
+                worker.name(), now, (name, enlistedAt) -> lifecycle.enlist(worker, enlistedAt, now));
+    }
+
+    /** A caller relies on this worker, so it stays even if the message that created it turns out to be a repeat. */
+    void keepWorker(String name) {
+        Envelope first = mailboxes.first(name);
+        if (first != null && first.status() == Envelope.Status.CREATING) {
+            replaceFirst(first.with(Envelope.Status.WAITING));
+        }
+    }
+
+    /** Asks for an exchange if a message has only waited for the save up to this mark. Must precede the comparison with that mark. */
+    void wakeForSaved(Mark saved) {
+        for (UnsavedMail.Change change : changes.log().mail().changes()) {
+            if (change.isAwaited()
+                    && change.arrival() <= saved.number()
+                    && change.item() instanceof Envelope envelope) {
+                wakeIfDue(envelope.name(), envelope.dueAt());
+            }
+        }
+    }
+
+    private void wakeIfDue(String name, long now) {
+        int slot = workers.find(name);
+        if (slot != NameIndex.ABSENT && workers.dueAt(slot) <= now) {
+            home.askForExchange();
+        }
+    }
+
+    // Handling
+
+    /** Whether this roster has the idempotency key of a message. It forgets a key only when the store has it, or when the key has expired. */
+    boolean isRepeat(Envelope envelope, long now) {
+        String key = envelope.message().key();
+        if (key == null) {
+            return false;
+        }
+        UnsavedMail.Change unsaved =
+                changes.hasStore() ? changes.log().mail().find(UsedKey.identity(envelope.name(), key)) : null;
+        UsedKey used = unsaved != null ? (UsedKey) unsaved.item() : keys.find(envelope.name(), key);
+        return used != null && used.expiresAt() > now;
+    }
+
+    /** Applies the result of an attempt that has handled the first message of a worker. {@link #commitEffects} must follow. */
+    void endAttempt(int slot, WorkerEntry entry, TurnResult result, long now) {
+        Envelope first = Objects.requireNonNull(workers.firstMessage(slot));
+        switch (result.outcome()) {
+            case POSTPONED -> {
+                replaceFirst(first.postponed(result.failure(), result.next().at()));
+                lifecycle.abandon(slot, entry);
+                return;
+            }
+            case FAILED ->
+                replaceFirst(first.failed(result.failure(), result.next().at(), now));
+            case GAVE_UP -> {
+                mailboxes.remove(first);
+                addDeadLetter(first.failed(result.failure(), now, now), result.failure(), result.token(), now);
+            }
+            default -> {
+                remove(first);
+                reply(first, result.token(), Objects.requireNonNullElse(result.state(), entry.state()), "", now);
+            }
+        }
+        if (result.outcome() == TurnResult.Outcome.FINISHED) {
+            lifecycle.finish(slot, entry, result, now);
+        } else {
+            lifecycle.receive(slot, entry, result, now);
+        }
+        if (result.outcome() == TurnResult.Outcome.DUPLICATE && first.status() == Envelope.Status.CREATING) {
+            undoCreation(slot, now);
+        }
+        home.askForSave();
+    }
+
+    /** A repeat must not bring back a worker that has ended. If another message waits, that message decides. */
+    private void undoCreation(int slot, long now) {
+        Envelope next = workers.firstMessage(slot);
+        if (next == null) {
+            lifecycle.terminate(slot, workers.entry(slot), now);
+        } else {
+            replaceFirst(next.with(Envelope.Status.CREATING));
+        }
+    }
+
+    /** Completes the result of any attempt: records its key and follow-ups, and passes on the messages of a finished worker. */
+    void commitEffects(TurnResult result, long now) {
+        TurnEffects effects = result.effects();
+        if (effects != null) {
+            if (effects.key() != null) {
+                recordKey(effects.key());
+            }
+            effects.followUps().forEach(this::recordFollowUp);
+        }
+        Envelope next = result.outcome() == TurnResult.Outcome.FINISHED ? mailboxes.first(result.name()) : null;
+        if (next == null) {
+            return;
+        }
+        if (effects != null && effects.successor() != null && create(effects.successor(), now)) {
+            replaceFirst(next.with(Envelope.Status.CREATING));
+        } else {
+            giveUpAll(result.name(), "The worker has finished", now);
+        }
+    }
+
+    private void recordKey(UsedKey key) {
+        if (changes.hasStore()) {
+            changes.mailChanged(key);
+        } else {
+            keys.add(key);
+        }
+    }
+
+    private void recordFollowUp(FollowUp followUp) {
+        if (changes.hasStore()) {
+            changes.mailChanged(followUp);
+        } else {
+            followUps.put(followUp.id(), followUp);
+        }
+        home.askForSave();
+    }
+
+    void replaceFirst(Envelope envelope) {
+        mailboxes.replaceFirst(envelope);
+        changes.mailChanged(envelope);
+        refresh(envelope.name());
+    }
+
+    void remove(Envelope envelope) {
+        mailboxes.remove(envelope);
+        changes.mailChanged(new RemovedMessage(envelope.name(), envelope.id()));
+        refresh(envelope.name());
+    }
+
+    private void refresh(String name) {
+        int slot = workers.find(name);
+        if (slot != NameIndex.ABSENT) {
+            workers.refresh(slot);
+        }
+    }
+
+    // Dead letters
+
+    void giveUpFirst(int slot, String reason, long now) {
+        Envelope first = Objects.requireNonNull(workers.firstMessage(slot));
+        mailboxes.remove(first);
+        workers.refresh(slot);
+        addDeadLetter(first, reason, 0, now);
+    }
+
+    /** Turns the messages of a worker that has just ended into dead letters. */
+    void giveUpAll(String name, String reason, long now) {
+        for (Envelope first = mailboxes.first(name); first != null; first = mailboxes.first(name)) {
+            mailboxes.remove(first);
+            addDeadLetter(first, reason, 0, now);
+        }
+    }
+
+    /** The dead letter of a call stays hidden while its reply waits. It appears only if the caller does not {@link #claim} that reply. */
+    private void addDeadLetter(Envelope envelope, String reason, long token, long now) {
+        Envelope dead = envelope.dead(reason, now);
+        mailboxes.add(dead);
+        changes.mailChanged(dead);
+        reply(envelope, token, null, reason, now);
+        if (!isHidden(dead)) {
+            home.reportDeadLetter(dead);
+        }
+    }
+
+    boolean isHidden(Envelope deadLetter) {
+        return replies.find(deadLetter.id()) != null;
+    }
+
+    // Replies
+
+    void reply(Envelope envelope, long token, byte @Nullable [] state, String failure, long now) {
+        Message.Caller caller = envelope.message().caller();
+        if (caller != null) {
+            Reply reply = new Reply(envelope.id(), envelope.name(), caller, token, state, failure, now);
+            replies.add(reply);
+            changes.mailChanged(reply);
+            home.reportReply(reply);
+        }
+    }
+
+    public @Nullable Reply findReply(UUID message) {
+        return replies.find(message);
+    }
+
+    /**
+     * Confirms that a reply is still the outcome of its message, and removes the dead letter of a failure. Once this change is acknowledged, the
+     * outcome is as safe as any acknowledged call. The caller must deduplicate its commands.
+     */
+    public boolean claim(UUID message, long token) {
+        Reply reply = replies.find(message);
+        if (reply == null || reply.token() != token) {
+            return false;
+        }
+        replies.remove(message);
+        forget(reply, this::remove);
+        return true;
+    }
+
+    private void forget(Reply reply, Consumer<Envelope> onDeadLetter) {
+        if (changes.hasStore()) {
+            changes.log().mail().forget(reply);
+        }
+        Envelope deadLetter = mailboxes.findDeadLetter(reply.message());
+        if (deadLetter != null) {
+            onDeadLetter.accept(deadLetter);
+        }
+    }
+
+    // Follow-ups without a store
+
+    boolean hasFollowUps() {
+        return !followUps.isEmpty();
+    }
+
+    /** The follow-ups that their targets have not confirmed, in their order. Always empty with a store. */
+    public Stream<FollowUp> followUps() {
+        return followUps.values().stream();
+    }
+
+    /** Idempotent. */
+    public void confirmFollowUps(List<UUID> ids) {
+        ids.forEach(followUps::remove);
+    }
+
+    // Housekeeping
+
+    void expire(long now) {
+        keys.expire(now);
+        replies.expire(now, reply -> forget(reply, home::reportDeadLetter));
+    }
+
+    long nextCleanupAt() {
+        long expiry = Math.min(keys.nextExpiry(), replies.nextExpiry());
+        return expiry == Roster.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
+    }
+
+    long heapBytes() {
+        int pending = changes.hasStore() ? changes.log().mail().changes().size() : followUps.size();
+        return mailboxes.heapBytes() + replies.heapBytes() + keys.heapBytes() + CHANGE_BYTES * pending;
+    }
+
+    /** Adds a message from the store. All workers must be restored before, and the messages of a worker must come in the order of their positions. */
+    public void restore(Envelope envelope, long now) {
+        if (envelope.isDead() || workers.find(envelope.name()) != NameIndex.ABSENT) {
+            mailboxes.add(envelope);
+            refresh(envelope.name());
+        } else {
+            addDeadLetter(envelope, "The store has no such worker", 0, now);
+        }
+    }
+
+    Snapshot snapshot() {
+        return new Snapshot(
+                mailboxes.all().toList(),
+                mailboxes.lastPosition(),
+                replies.all(),
+                keys.all(),
+                List.copyOf(followUps.values()));
+    }
+
+    void restore(Snapshot snapshot) {
+        for (Envelope envelope : snapshot.messages()) {
+            mailboxes.add(envelope);
+            refresh(envelope.name());
+        }
+        mailboxes.skipPositions(snapshot.lastPosition());
+        snapshot.replies().forEach(replies::add);
+        snapshot.keys().forEach(keys::add);
+        snapshot.followUps().forEach(followUp -> followUps.put(followUp.id(), followUp));
+    }
+}
