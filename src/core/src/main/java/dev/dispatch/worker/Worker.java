@@ -1,7 +1,7 @@
 package dev.dispatch.worker;
 
 /**
- * Takes the turns of one kind of workers. Declare it as a Spring bean, whose name is the name of the kind:
+ * Takes the turns of one kind of workers. Declare it as a Spring bean, whose name is the name of the kind unless it has a {@link Kind}:
  *
  * <pre>{@code
  * record Site(String url, int failures) {}

@@ -1,0 +1,22 @@
+package dev.dispatch.worker;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Names the kind of a {@link Worker} bean, which otherwise has the name of the bean. Put it on the class, or on the
+ * {@code @Bean} method, which takes precedence.
+ *
+ * <p>The name appears in settings, metrics and the console, and is the {@code @Qualifier} of the kind's {@link Workers}.
+ * The store keeps the workers under this name, so a renamed kind starts without workers.
+ */
+@Target({ElementType.TYPE, ElementType.METHOD})
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+public @interface Kind {
+    /** Has 1 to 64 ASCII letters, digits, dots, dashes or underscores, and begins with a letter. */
+    String value();
+}

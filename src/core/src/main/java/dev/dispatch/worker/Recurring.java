@@ -1,0 +1,48 @@
+package dev.dispatch.worker;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method of a bean on a schedule, at one instance of the cluster. The method has no parameter, or a {@link Turn}.
+ *
+ * <pre><code>
+ * &#64;Recurring(name = "report", cron = "${report.cron:0 30 2 * * *}", zone = "Europe/Berlin")
+ * void report(Turn turn) {
+ *     mails.sendReport(turn.dueAt());
+ * }
+ * </code></pre>
+ *
+ * <p>Each such job is a worker of the kind {@code recurring}. So a run is retried after an exception, and repeated if its
+ * instance is lost. The console runs and pauses jobs, and so does the bean {@code @Qualifier("recurring") Workers<?>}.
+ * A job that is terminated or finishes is enlisted again within about 30 seconds.
+ *
+ * <p>A run is interrupted after one hour. {@code dispatch.recurring.<name>.timeout} changes that for one job, and
+ * {@code dispatch.workers.recurring.timeout} for all. The same holds for {@code max-attempts}, {@code retry-after} and
+ * {@code max-retry-after}.
+ *
+ * <p>Set either {@link #every} or {@link #cron}. All values can have placeholders, and the schedule {@code "-"} disables
+ * the job. Disable a job at all instances or at none, because it waits while its owner lacks it.
+ */
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+public @interface Recurring {
+    /** An interval with its unit, such as {@code 10m} or {@code PT10M}. A new job runs at once; see {@link Schedule#every}. */
+    String every() default "";
+
+    /** A cron expression of Spring, such as {@code 0 30 2 * * *}; see {@link Schedule#cron}. */
+    String cron() default "";
+
+    /** The time zone of {@link #cron}; by default that of the JVM. */
+    String zone() default "";
+
+    /**
+     * The name of the job; by default the names of the bean and the method, such as {@code reports.sendDaily}. A renamed
+     * job is a new one, without the history and the pause of the old one.
+     */
+    String name() default "";
+}
