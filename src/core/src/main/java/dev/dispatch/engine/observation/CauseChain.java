@@ -25,6 +25,11 @@ public record CauseChain(List<Throwable> chain) {
     /** PostgreSQL refuses U+0000, and a cut can leave half of a surrogate pair. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}]");
 
+    private static final Set<String> CALLERS_OF_WORKERS = Set.of(
+            "dev.dispatch.engine.turn.RunningTurn",
+            "dev.dispatch.engine.turn.ScheduledTask",
+            "dev.dispatch.engine.turn.MessageTask");
+
     public static CauseChain of(Throwable failure) {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         return new CauseChain(Stream.iterate(failure, each -> each != null && seen.add(each), Throwable::getCause)
@@ -70,6 +75,11 @@ public record CauseChain(List<Throwable> chain) {
                 : failure.getClass().getSimpleName() + ": " + message;
     }
 
+    /** Shortens a text to one printable line, like {@link #message}. */
+    public static String line(String text) {
+        return line(text, MAX_MESSAGE);
+    }
+
     private static String line(String text, int length) {
         String start = text.substring(0, Math.min(text.length(), 2 * length)); // line breaks may shrink
         String line = LINE_BREAK.matcher(start.strip()).replaceAll("; ");
@@ -109,7 +119,7 @@ public record CauseChain(List<Throwable> chain) {
 
     private static boolean isEngineFrame(List<StackTraceElement> frames, int index) {
         return frames.subList(0, index + 1).stream()
-                .anyMatch(frame -> frame.getClassName().endsWith(".engine.turn.RunningTurn"));
+                .anyMatch(frame -> CALLERS_OF_WORKERS.contains(frame.getClassName()));
     }
 
     /** Returns a hash that is equal for failures of the same types from the same places, whatever their messages. */

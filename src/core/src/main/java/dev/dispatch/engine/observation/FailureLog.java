@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the failed and slow turns of a kind. It has a rate limit, because thousands of turns may fail while a service is down.
+ * Logs one sort of problems of a kind, such as its failed and slow turns. It has a rate limit, because thousands of turns may fail while a service is down.
  * Thread-safe.
  */
 public final class FailureLog {
@@ -18,10 +18,12 @@ public final class FailureLog {
 
     private static final int REMEMBERED_CAUSES = 1_000;
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final String LINE = "A turn of {} ({}) {}";
+    private static final String LINE = "{} {} ({}) {}";
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     private final String kind;
+    private final String subject;
+    private final String overflow;
     private final LongSupplier nanos;
 
     /** The fingerprints of the causes whose stack trace is in the log, the oldest first. */
@@ -31,7 +33,15 @@ public final class FailureLog {
     private long lines;
     private int stackTraces;
 
+    /** Creates the log of turns. */
     public FailureLog(String kind, LongSupplier nanos) {
+        this(kind, "A turn of", "More turns of " + kind + " fail or time out", nanos);
+    }
+
+    /** Each line has {@code subject} before the name of the worker. The line at the rate limit begins with {@code overflow}. */
+    public FailureLog(String kind, String subject, String overflow, LongSupplier nanos) {
+        this.subject = subject;
+        this.overflow = overflow;
         this.kind = kind;
         this.nanos = nanos;
         this.minuteSince = nanos.getAsLong();
@@ -40,21 +50,21 @@ public final class FailureLog {
     /** Adds the stack trace the first time that these causes occur. */
     public void log(String worker, String problem, CauseChain causes) {
         if (causes.isPrintable() && admitsStackTrace(causes.fingerprint())) {
-            log.warn(LINE, worker, kind, problem, causes.failure());
+            log.warn(LINE, subject, worker, kind, problem, causes.failure());
             return;
         }
         log(worker, problem);
         if (causes.isPrintable()) {
-            log.debug("A turn of {} ({}) failed", worker, kind, causes.failure());
+            log.debug(LINE, subject, worker, kind, "failed", causes.failure());
         }
     }
 
     public void log(String worker, String problem) {
         long line = countLine();
         if (line <= LINES_PER_MINUTE) {
-            log.warn(LINE, worker, kind, problem);
+            log.warn(LINE, subject, worker, kind, problem);
         } else if (line == LINES_PER_MINUTE + 1) {
-            log.warn("More turns of {} fail or time out; the next ones are logged in a minute", kind);
+            log.warn("{}; the next ones are logged in a minute", overflow);
         }
     }
 

@@ -58,6 +58,17 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         return deadline.schedule() == fingerprint;
     }
 
+    /** Whether this schedule equals one of two others, or has a time between theirs. */
+    public final boolean isBetween(Timing first, Timing last) {
+        return fingerprint == first.fingerprint
+                || fingerprint == last.fingerprint
+                || (this instanceof At
+                        && first instanceof At
+                        && last instanceof At
+                        && first.fingerprint < fingerprint
+                        && fingerprint < last.fingerprint);
+    }
+
     public final Deadline afterEnlistment(long now, double spread) {
         return Deadline.planned(first(now, spread), fingerprint);
     }

@@ -25,6 +25,10 @@ final class ReadReport {
         return !unknown.isEmpty();
     }
 
+    Set<String> unknown() {
+        return unknown;
+    }
+
     boolean isUnknown(String field) {
         return unknown.contains(field);
     }

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.state;
 
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -35,6 +37,9 @@ public final class StateCodec<S> {
         }
     }
 
+    /** What errors call the values, such as "state". */
+    private final String noun;
+
     private final Class<?> type;
     private final RoundTripCheck comparison;
     private final ObjectWriter exactWriter;
@@ -46,6 +51,11 @@ public final class StateCodec<S> {
 
     /** Takes the names of fields, the serializers and the modules from the application's mapper. */
     public StateCodec(ObjectMapper mapper, JavaType type) {
+        this(mapper, type, "state");
+    }
+
+    StateCodec(ObjectMapper mapper, JavaType type, String noun) {
+        this.noun = noun;
         ComparedFields fields = new ComparedFields();
         ObjectMapper exact = ExactMapper.from(mapper, type, fields, new FieldNameInspector(false));
         this.type = type.getRawClass();
@@ -103,6 +113,19 @@ public final class StateCodec<S> {
         }
         String namingMismatch = report.namingMismatch();
         return namingMismatch == null ? null : cannotRead(namingMismatch);
+    }
+
+    /** Returns the sorted names of the fields that the JSON had, at any depth, and that only another version of the application knows. */
+    List<String> unknownFields(Decoded<S> decoded) {
+        if (!decoded.report.hasUnknown()) {
+            return List.of();
+        }
+        // This version also writes fields that it does not read, such as those of computed getters
+        Set<String> computed = read(write(decoded.state)).report.unknown();
+        return decoded.report.unknown().stream()
+                .filter(field -> !computed.contains(field))
+                .sorted()
+                .toList();
     }
 
     /** Whether the JSON has this state, perhaps with the elements of a set in another order. False if it cannot be read. */
@@ -174,11 +197,11 @@ public final class StateCodec<S> {
     }
 
     private String cannotRead(String reason) {
-        return oneLine("Cannot read the state as %s: %s".formatted(type.getSimpleName(), reason));
+        return oneLine("Cannot read the %s as %s: %s".formatted(noun, type.getSimpleName(), reason));
     }
 
     private String cannotKeep(String reason) {
-        return oneLine("Cannot keep the state %s: %s".formatted(type.getSimpleName(), reason));
+        return oneLine("Cannot keep the %s %s: %s".formatted(noun, type.getSimpleName(), reason));
     }
 
     private static String oneLine(String text) {

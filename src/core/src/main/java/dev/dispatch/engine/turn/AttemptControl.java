@@ -15,6 +15,7 @@ final class AttemptControl {
 
     private @Nullable String interruption;
     private boolean isCancelled;
+    private boolean isTimedOut;
     private boolean isStuck;
     private volatile long beganAt;
     private volatile boolean isAbandoned;
@@ -32,11 +33,20 @@ final class AttemptControl {
         return true;
     }
 
-    /** Ends the attempt, and clears the interrupt of the calling thread. Returns why the attempt was interrupted; null if it was not. */
-    synchronized @Nullable String end() {
+    /** Ends the attempt, and clears the interrupt of the calling thread. */
+    synchronized void end() {
         thread = null;
         var unused = Thread.interrupted();
+    }
+
+    /** Why the attempt was interrupted; null if it was not. */
+    synchronized @Nullable String interruption() {
         return interruption;
+    }
+
+    /** Whether the attempt was interrupted for another reason than its timeout. */
+    synchronized boolean isAborted() {
+        return interruption != null && !isTimedOut;
     }
 
     /** When the attempt began, in epoch milliseconds; 0 before. */
@@ -66,12 +76,13 @@ final class AttemptControl {
 
     /** Interrupts an attempt that has run for longer than its timeout. If the attempt still runs at the next call, logs once that it is stuck. */
     synchronized void enforceTimeout(WorkerKind<?> kind, String worker, long now) {
-        if (thread == null || now - beganAt <= kind.settings().timeout().toMillis() || isStuck) {
+        if (thread == null || now - beganAt <= kind.settingsOf(worker).timeout().toMillis() || isStuck) {
             return;
         }
         if (interruption == null) {
-            interrupt("Interrupted after %d s, the limit of dispatch.workers.%s.timeout"
-                    .formatted((now - beganAt) / 1_000, kind.name()));
+            isTimedOut = true;
+            interrupt("Interrupted after %d s, the limit of %s"
+                    .formatted((now - beganAt) / 1_000, kind.timeoutSetting(worker)));
         } else {
             isStuck = true;
             log.warn(

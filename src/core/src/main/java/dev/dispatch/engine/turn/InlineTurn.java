@@ -24,7 +24,7 @@ public record InlineTurn(TurnResult result, List<Throwable> thrown) {
             WorkerKind<S> kind, List<WorkerSnapshot> due, Set<Long> withdrawn, InstantSource clock) {
         List<InlineTurn> ended = new ArrayList<>();
         for (WorkerSnapshot worker : due) {
-            RunningTurn<S> turn = new RunningTurn<>(kind, 0, worker, withdrawn, clock);
+            RunningTurn<S> turn = new RunningTurn<>(kind, 0, worker, withdrawn, null, clock);
             if (turn.run(null)) {
                 CauseChain causes = turn.failedWith();
                 ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));

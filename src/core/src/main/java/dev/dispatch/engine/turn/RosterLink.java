@@ -20,6 +20,9 @@ final class RosterLink {
     /** How long a result may wait for the other running turns of its roster, to share an exchange with them. */
     private static final long LINGER_MILLIS = 20;
 
+    /** How long the news of a roster may wait while this instance has no capacity for turns. */
+    private static final long NEWS_MILLIS = 100;
+
     private static final long MIN_TIMEOUT_MILLIS = 1_000;
     private static final long MAX_TIMEOUT_MILLIS = 30_000;
 
@@ -122,6 +125,7 @@ final class RosterLink {
         long nextTurnOfWorker = Math.max(now, result.next().at());
         deliverAt = Math.min(deliverAt, Math.min(now + wait, nextTurnOfWorker));
         undelivered.add(result);
+        needsSync |= turn.isUrgent();
     }
 
     /** Returns a turn to the roster without its result, as if it had not begun. */
@@ -223,6 +227,17 @@ final class RosterLink {
     void onAnnouncement(long tokenOfExchange, long dueAt) {
         if (tokenOfExchange == latestToken) {
             forecast.expectTurnAt(dueAt);
+        }
+    }
+
+    /**
+     * Notes that the roster has a message or news. They count as due in the last round, so the next exchange waits only for capacity. Without
+     * capacity, an exchange fetches the news a little later, so that not every send costs a useless exchange.
+     */
+    void onExchangeNeeded(long tokenOfExchange, long lastRoundAt, long now) {
+        if (tokenOfExchange == latestToken) {
+            forecast.expectTurnAt(Math.min(lastRoundAt, now));
+            deliverAt = Math.min(deliverAt, now + NEWS_MILLIS);
         }
     }
 

@@ -1,17 +1,20 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.history.FailureGroup;
+import dev.dispatch.engine.mailbox.Message;
+import dev.dispatch.engine.mailbox.StoredKeys;
 import dev.dispatch.engine.observation.CauseChain;
 import dev.dispatch.engine.pool.PoolTicket;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.TurnEffects;
 import dev.dispatch.engine.roster.application.TurnResult;
 import dev.dispatch.engine.roster.application.TurnResult.Outcome;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
-import dev.dispatch.engine.schedule.At;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.engine.turn.TurnTask.Ending;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Workers;
 import java.nio.charset.StandardCharsets;
@@ -24,12 +27,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One attempt of a worker's turn. {@link #callWorker} reads the state, calls the worker, and computes the result: the new state with its deadline, or
+ * One attempt of a {@link TurnTask}. {@link #callWorker} reads the state, calls the worker, and computes the result: the new state with its deadline, or
  * the time of the retry. The worker sees this object as its {@link Turn}.
  *
  * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}.
@@ -38,6 +42,7 @@ final class RunningTurn<S> implements Turn {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     final AttemptControl control = new AttemptControl();
+    final TurnRequests requests = new TurnRequests();
 
     private final WorkerKind<S> kind;
     private final int rosterKey;
@@ -46,26 +51,25 @@ final class RunningTurn<S> implements Turn {
     private final WorkerEntry.Attempt attempt;
     private final Set<Long> withdrawn;
     private final InstantSource clock;
-    private Deadline deadline;
+    private final TurnTask<S> task;
+    private final List<TryArgument> arguments = new ArrayList<>(2);
     private @Nullable String id;
     private @Nullable String traceId;
     private volatile @Nullable PoolTicket poolTicket;
-
-    // What the worker has asked for
-    private @Nullable Duration delay;
-    private boolean finishes;
-
-    // For advice that retries within this attempt; see TurnRollbackInterceptor
-    private @Nullable S stateOfTry;
-    private List<S> statesOfFailedTries = List.of();
 
     private boolean wasAttempted;
     private long nanos;
     private @Nullable CauseChain failedWith;
     private volatile @Nullable TurnResult result;
 
-    /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. */
-    RunningTurn(WorkerKind<S> kind, int rosterKey, WorkerSnapshot worker, Set<Long> withdrawn, InstantSource clock) {
+    /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. {@code keys} is null without a store. */
+    RunningTurn(
+            WorkerKind<S> kind,
+            int rosterKey,
+            WorkerSnapshot worker,
+            Set<Long> withdrawn,
+            @Nullable StoredKeys keys,
+            InstantSource clock) {
         this.rosterKey = rosterKey;
         this.kind = kind;
         this.worker = worker;
@@ -73,7 +77,7 @@ final class RunningTurn<S> implements Turn {
         this.attempt = Objects.requireNonNull(entry.attempt());
         this.withdrawn = withdrawn;
         this.clock = clock;
-        this.deadline = entry.deadline(attempt.dueAt());
+        this.task = entry.isReceiving() ? new MessageTask<>(kind, worker, keys) : new ScheduledTask<>(kind, worker);
     }
 
     /**
@@ -86,9 +90,13 @@ final class RunningTurn<S> implements Turn {
         if (!control.begin(token(), withdrawn, clock.millis())) {
             return false;
         }
-        CurrentTurn.enter();
+        CurrentTurn.enter(this);
         nanos = epochNanos();
-        kind.observer().observe(this); // wraps callWorker in a trace and a logging context
+        if (kind.isUnknownJob(name())) {
+            callWorker(null); // only postpones the turn, which is not worth a trace
+        } else {
+            kind.observer().observe(this); // wraps callWorker in a trace and a logging context
+        }
         return true;
     }
 
@@ -97,79 +105,85 @@ final class RunningTurn<S> implements Turn {
     CauseChain callWorker(@Nullable String ownTraceId) {
         wasAttempted = true;
         traceId = ownTraceId;
-        Decoded<S> before = null;
         try {
-            before = kind.codec().read(entry.state());
-            roundUpDeadline(before.state());
-            stateOfTry = before.state();
-            S after = kind.worker().get().turn(before.state(), this);
-            if (finishes) {
-                end(Outcome.FINISHED, after == null ? null : lastState(after, before), dueAt(Roster.NEVER), null);
-            } else if (after == null) {
-                throw new IllegalStateException("The turn returned null instead of the new state");
+            Ending early = task.prepare(clock.millis());
+            if (early != null) {
+                end(early, null, null);
             } else {
-                byte[] state = kind.write(after, before);
-                Instant now = clock.instant();
-                Timing timing = kind.timing(after);
-                Deadline next =
-                        delay != null ? timing.afterDelay(delay, now) : timing.afterTurn(deadline, now.toEpochMilli());
-                end(Outcome.COMPLETED, state, next, null);
+                Decoded<S> before = kind.codec().read(entry.state());
+                addArgument(
+                        before.state(), () -> kind.codec().read(entry.state()).state());
+                succeed(before, task.call(before.state(), this));
             }
-            return null;
         } catch (Throwable failure) {
-            // The roster ignores this time after an OutOfMemoryError, which counts as a crash
-            long retryAt = RetryBackoff.retryAt(kind, worker, before, deadline, clock.millis());
-            CauseChain causes = CauseChain.of(failure);
-            end(causes.isOutOfMemory() ? Outcome.OUT_OF_MEMORY : Outcome.FAILED, null, dueAt(retryAt), causes);
-            return causes;
+            fail(CauseChain.of(failure));
         }
+        return failedWith;
     }
 
-    private void end(Outcome outcome, byte @Nullable [] state, Deadline next, @Nullable CauseChain causes) {
-        String interruption = control.end();
+    private void succeed(Decoded<S> before, @Nullable S after) {
+        Instant now = clock.instant();
+        byte[] state;
+        Ending ending;
+        if (requests.finishes) {
+            state = after == null ? null : lastState(after, before);
+            ending = new Ending(Outcome.FINISHED, entry, Roster.NEVER, "");
+        } else if (after == null) {
+            throw new IllegalStateException(
+                    (isMessage() ? "receive" : "The turn") + " returned null instead of the new state");
+        } else {
+            state = kind.write(after, before);
+            Deadline next = requests.delay != null
+                    ? kind.timing(after).afterDelay(requests.delay, now)
+                    : task.nextDeadline(after, now.toEpochMilli());
+            ending = new Ending(Outcome.COMPLETED, next, "");
+        }
+        end(ending, state, EffectsCollector.collect(kind, name(), task, requests, now.toEpochMilli()));
+    }
+
+    private void fail(CauseChain causes) {
+        failedWith = causes;
+        requests.close();
+        String text = Objects.requireNonNullElseGet(control.interruption(), causes::message);
+        Instant now = clock.instant();
+        Long retryAt = requests.retryDelay == null ? null : Timing.ceilMillis(now.plus(requests.retryDelay));
+        Ending ending =
+                task.afterFailure(new TurnTask.Failure(causes, text, control.isAborted(), retryAt), now.toEpochMilli());
+        end(causes.isOutOfMemory() ? new Ending(Outcome.OUT_OF_MEMORY, ending.next(), text) : ending, null, null);
+    }
+
+    private void end(Ending ending, byte @Nullable [] state, @Nullable TurnEffects effects) {
+        control.end();
         CurrentTurn.exit();
         nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
-        String failure = causes == null ? "" : Objects.requireNonNullElseGet(interruption, causes::message);
-        long cause = causes == null ? 0 : FailureGroup.cause(causes.fingerprint(), failure, name());
-        failedWith = causes;
+        long cause = failedWith == null ? 0 : FailureGroup.cause(failedWith.fingerprint(), ending.failure(), name());
         result = new TurnResult(
                 worker.name(),
                 attempt.token(),
                 attempt.turnKey(),
                 state,
-                next,
-                failure,
-                outcome,
+                ending.next(),
+                ending.failure(),
+                ending.outcome(),
                 millis,
                 traceId,
                 cause,
-                null);
+                effects);
     }
 
-    /** Writes the state of a finished worker. Only the console shows that state, so a failure to write it is no reason to repeat the turn. */
+    /** Writes the state of a finished worker. Unless a caller waits for that state, only the console shows it, so a failure is no reason for a retry. */
     private byte @Nullable [] lastState(S after, Decoded<S> before) {
         try {
             return kind.write(after, before);
         } catch (IllegalArgumentException e) {
+            Message message = message();
+            if (message != null && message.caller() != null) {
+                throw e;
+            }
             log.debug("{} ({}) finishes with the state before its last turn", name(), kind.name(), e);
             return null;
         }
-    }
-
-    /** Corrects a stored deadline that was rounded down. {@link ScheduleReview} does the same, but only for workers that are not due yet. */
-    private void roundUpDeadline(S state) {
-        try {
-            if (At.mayBeTruncated(deadline) && kind.timing(state) instanceof At at) {
-                deadline = at.roundedUp(deadline);
-            }
-        } catch (RuntimeException e) {
-            log.debug("The schedule of {} ({}) failed; its turn may repair the state", name(), kind.name(), e);
-        }
-    }
-
-    private Deadline dueAt(long time) {
-        return new Deadline(time, entry.schedule(), entry.plannedAt());
     }
 
     private long epochNanos() {
@@ -185,55 +199,59 @@ final class RunningTurn<S> implements Turn {
     @Override
     public String id() {
         if (id == null) {
-            String edit = entry.edit() == 0 ? "" : "#" + entry.edit();
-            String turn = kind.name() + "/" + worker.name() + "/" + worker.enlistedAt() + "/" + worker.turns() + edit;
-            id = UUID.nameUUIDFromBytes(turn.getBytes(StandardCharsets.UTF_8)).toString();
+            id = UUID.nameUUIDFromBytes(task.idSource().getBytes(StandardCharsets.UTF_8))
+                    .toString();
         }
         return id;
     }
 
     @Override
     public Instant dueAt() {
-        return Instant.ofEpochMilli(deadline.at());
+        return Instant.ofEpochMilli(task.dueAt());
     }
 
     @Override
     public Duration failingFor() {
-        return entry.failure() == null || !entry.isFailing()
+        return task.failedAttempts() == 0
                 ? Duration.ZERO
-                : Duration.ofMillis(Math.max(1, clock.millis() - entry.failure().since()));
+                : Duration.ofMillis(Math.max(1, clock.millis() - task.failingSince()));
     }
 
     @Override
     public void next(Duration after) {
-        delay = Objects.requireNonNull(after);
+        requests.delay = Objects.requireNonNull(after);
     }
 
     @Override
     public void finish() {
-        finishes = true;
+        requests.finishes = true;
     }
 
-    /** Returns a task that undoes all later calls of {@link #next} and {@link #finish}. */
-    Runnable savepoint() {
-        Duration savedDelay = delay;
-        boolean savedFinishes = finishes;
-        return () -> {
-            delay = savedDelay;
-            finishes = savedFinishes;
-            statesOfFailedTries = new ArrayList<>(statesOfFailedTries);
-            statesOfFailedTries.add(Objects.requireNonNull(stateOfTry));
-        };
+    @Override
+    public int attempt() {
+        return (int) Math.min(Integer.MAX_VALUE, task.failedAttempts() + 1L);
     }
 
-    /** Reads the state again if a failed try has had this object, because that try may have modified it. */
-    @Nullable
-    Object stateForTry(@Nullable Object given) {
-        if (statesOfFailedTries.stream().noneMatch(state -> state == given)) {
-            return given;
+    @Override
+    public void retryAfter(Duration delay) {
+        requests.retryDelay = delay.isNegative() ? Duration.ZERO : WorkerSettings.capped(delay);
+    }
+
+    /** Notes the next argument of the worker's method, and how to read that argument again. */
+    void addArgument(Object value, Supplier<?> reader) {
+        arguments.add(new TryArgument(value, reader));
+    }
+
+    /** Replaces the arguments that a failed try has had. Returns a task that undoes the try that begins now. */
+    Runnable beginTry(@Nullable Object[] given) {
+        for (int i = 0; i < arguments.size(); i++) {
+            given[i] = arguments.get(i).forTry(given[i]);
         }
-        stateOfTry = kind.codec().read(entry.state()).state();
-        return stateOfTry;
+        Runnable rollback = requests.savepoint();
+        return () -> {
+            rollback.run();
+            arguments.forEach(TryArgument::onFailedTry);
+        };
     }
 
     /** The wait for a connection pool does not count towards the timeout. */
@@ -244,7 +262,11 @@ final class RunningTurn<S> implements Turn {
     /** Whether the attempt, which must have ended, took longer than its timeout. */
     boolean isTimedOut() {
         return TimeUnit.NANOSECONDS.toMillis(nanos) - poolWaitMillis()
-                > kind.settings().timeout().toMillis();
+                > kind.settingsOf(name()).timeout().toMillis();
+    }
+
+    String timeoutSetting() {
+        return kind.timeoutSetting(name());
     }
 
     private long poolWaitMillis() {
@@ -254,7 +276,7 @@ final class RunningTurn<S> implements Turn {
 
     /** The milliseconds from the deadline until the attempt began, or until now if it has not begun. */
     long lateness(long now) {
-        return (control.hasBegun() ? control.beganAt() : now) - entry.dueSince(attempt.dueAt());
+        return (control.hasBegun() ? control.beganAt() : now) - task.dueSince();
     }
 
     /** How long the attempt took. */
@@ -281,7 +303,23 @@ final class RunningTurn<S> implements Turn {
         return failedWith;
     }
 
-    /** The trace that has enlisted the worker; null without one, and after the first turn. */
+    boolean isMessage() {
+        return entry.isReceiving();
+    }
+
+    /** The message that this attempt handles; null for a scheduled turn. */
+    @Nullable
+    Message message() {
+        return attempt.message() == null ? null : attempt.message().message();
+    }
+
+    /** Whether the result must not wait for a batch, because a caller, a later message or the target of a follow-up may wait for it. */
+    boolean isUrgent() {
+        TurnEffects effects = result().effects();
+        return isMessage() || (effects != null && !effects.followUps().isEmpty());
+    }
+
+    /** The trace that has sent the message or, in the first turn, has enlisted the worker; null without one. */
     @Nullable
     String trace() {
         return attempt.trace();

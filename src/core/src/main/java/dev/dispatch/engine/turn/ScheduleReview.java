@@ -82,15 +82,20 @@ final class ScheduleReview<S> {
     private boolean review(int key, List<WorkerSnapshot> page, Findings findings) {
         long now = clock.millis();
         List<NewDeadline> changes = new ArrayList<>();
+        boolean isComplete = true;
         for (WorkerSnapshot worker : page) {
             WorkerEntry entry = WorkerEntry.of(worker);
-            if (entry.attempt() != null || entry.isFailing() || worker.nextTurnAt() <= now) {
-                continue; // the end of its turn asks for the schedule
+            if (isTurnPending(entry, worker.nextTurnAt(), now) || kind.isUnknownJob(worker.name())) {
+                continue;
             }
             try {
                 Deadline before = entry.deadline(worker.nextTurnAt());
                 Timing timing = kind.timing(kind.read(worker).state());
-                Deadline next = timing.afterDeploy(before, entry.lastDueAt(), now, spread(worker.name()));
+                Deadline next = afterDeploy(worker.name(), entry, worker.nextTurnAt(), timing, now);
+                if (entry.isReceiving() && !next.equals(before)) {
+                    isComplete = false; // the message applies the schedule only if it succeeds
+                    continue;
+                }
                 if (!next.equals(before)) {
                     changes.add(new NewDeadline(worker.name(), entry.revision(), next));
                 }
@@ -105,8 +110,22 @@ final class ScheduleReview<S> {
                 }
             }
         }
-        return changes.isEmpty()
+        boolean areApplied = changes.isEmpty()
                 || rosters.sum(Map.of(key, new WorkerCommand.RescheduleWorkers(changes))) == changes.size();
+        return isComplete && areApplied;
+    }
+
+    /** Returns the deadline of a worker by a schedule that a deploy may have changed. */
+    static Deadline afterDeploy(String name, WorkerEntry entry, long nextTurnAt, Timing timing, long now) {
+        Deadline before = entry.deadline(nextTurnAt);
+        return isTurnPending(entry, nextTurnAt, now)
+                ? before
+                : timing.afterDeploy(before, entry.lastDueAt(), now, spread(name));
+    }
+
+    /** Whether the scheduled turn is due, running or failing. The end of that turn asks for the schedule. */
+    private static boolean isTurnPending(WorkerEntry entry, long nextTurnAt, long now) {
+        return (entry.attempt() != null && !entry.isReceiving()) || entry.isFailing() || nextTurnAt <= now;
     }
 
     /** Hashes a name to a number from 0 to 1, which spreads the new deadlines evenly, also for similar names. */

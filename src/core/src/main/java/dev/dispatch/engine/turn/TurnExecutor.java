@@ -21,17 +21,18 @@ final class TurnExecutor {
     private final @Nullable RateLimit<RunningTurn<?>> rate;
     private final TurnThreads threads;
 
-    /** {@code onIdleThread} is called by each thread that finds no more turns. */
+    /** For the two callbacks, see {@link TurnThreads}. */
     TurnExecutor(
             WorkerKind<?> kind,
             Executor executor,
             PoolLimit pools,
             @Nullable RateLimit<RunningTurn<?>> rate,
-            Runnable onIdleThread) {
+            Runnable onIdleThread,
+            Runnable onUrgentResult) {
         this.kind = kind;
         this.pools = pools;
         this.rate = rate;
-        this.threads = new TurnThreads(kind.settings().limit(), executor, pools, onIdleThread);
+        this.threads = new TurnThreads(kind.settings().limit(), executor, pools, onIdleThread, onUrgentResult);
     }
 
     void submit(List<? extends RunningTurn<?>> turns) {

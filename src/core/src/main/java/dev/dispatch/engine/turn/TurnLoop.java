@@ -2,12 +2,14 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.mailbox.StoredKeys;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.pool.PoolLimit;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.application.Exchange;
+import dev.dispatch.engine.roster.application.TurnResult.Outcome;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -26,6 +28,8 @@ import org.springframework.util.ErrorHandler;
  *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
  * </ol>
  *
+ * <p>A message takes the same path, but does not wait for {@link ExchangeRounds}.
+ *
  * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
  * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
  */
@@ -38,6 +42,8 @@ final class TurnLoop<S> {
     private final WorkerKind<S> kind;
     private final RosterClient client;
     private final @Nullable Committer committer;
+    private final @Nullable StoredKeys keys;
+    private final NewsHandler news;
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler errors;
@@ -65,13 +71,7 @@ final class TurnLoop<S> {
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
 
-    /**
-     * Starts nothing yet.
-     *
-     * @param committer null without a store
-     * @param pools a gate for each connection pool of the application
-     * @param rate null if the kind has none
-     */
+    /** Creates a loop without stored keys and without a listener. */
     TurnLoop(
             WorkerKind<S> kind,
             RosterClient client,
@@ -82,9 +82,34 @@ final class TurnLoop<S> {
             @Nullable RateLimit<RunningTurn<?>> rate,
             KindMetrics metrics,
             ErrorHandler errors) {
+        this(kind, client, committer, clock, threads, pools, rate, metrics, errors, null, NewsListener.NONE);
+    }
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param committer null without a store
+     * @param pools a gate for each connection pool of the application
+     * @param rate null if the kind has none
+     * @param keys null without a store
+     */
+    TurnLoop(
+            WorkerKind<S> kind,
+            RosterClient client,
+            @Nullable Committer committer,
+            InstantSource clock,
+            Executor threads,
+            List<PoolGate> pools,
+            @Nullable RateLimit<RunningTurn<?>> rate,
+            KindMetrics metrics,
+            ErrorHandler errors,
+            @Nullable StoredKeys keys,
+            NewsListener listener) {
         this.kind = kind;
         this.client = client;
         this.committer = committer;
+        this.keys = keys;
+        this.news = new NewsHandler(kind, client, committer, listener, errors);
         this.clock = clock;
         this.metrics = metrics;
         this.errors = errors;
@@ -94,11 +119,13 @@ final class TurnLoop<S> {
         this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), clock, events, errors));
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
-        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, () -> {
-            if (!stepsSoon) {
-                events.wake();
-            }
-        });
+        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, this::onIdleThread, events::wake);
+    }
+
+    private void onIdleThread() {
+        if (!stepsSoon) {
+            events.wake();
+        }
     }
 
     /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */
@@ -218,6 +245,9 @@ final class TurnLoop<S> {
     }
 
     private void onAnswer(RosterLink link, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
+        if (failure == null) {
+            news.handle(link.key, answer.news()); // also of an answer that is dropped, since no other repeats them
+        }
         if (!link.isInFlight(exchange)) {
             return; // a newer exchange has replaced it
         }
@@ -243,7 +273,7 @@ final class TurnLoop<S> {
         if (!isDraining && link.isOwn()) {
             answer.due()
                     .forEach(worker ->
-                            turns.add(new RunningTurn<>(kind, link.key, worker, link.attempts.withdrawn, clock)));
+                            turns.add(new RunningTurn<>(kind, link.key, worker, link.attempts.withdrawn, keys, clock)));
         }
         link.completeExchange(answer, turns, clock.millis());
         executor.submit(turns);
@@ -261,13 +291,15 @@ final class TurnLoop<S> {
             RosterLink link = links.of(turn);
             if (!isDraining) {
                 link.addResult(turn, rounds.earliestDeadline(now), rounds.piggybackMillis());
-            } else if (turn.result().isFailure()) {
+            } else if (turn.result().isFailure() || turn.result().outcome() == Outcome.POSTPONED) {
                 link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
             } else {
                 link.addResult(turn, now, 0);
             }
             metrics.count(turn, now);
-            rounds.recordTurn(turn.result().next().at(), now);
+            if (!turn.isMessage()) {
+                rounds.recordTurn(turn.result().next().at(), now);
+            }
             activeAt = now;
         }
     }
@@ -279,6 +311,11 @@ final class TurnLoop<S> {
             public void dueAt(long time) {
                 events.execute(() ->
                         link.onAnnouncement(tokenOfExchange, Math.max(time, rounds.earliestDeadline(clock.millis()))));
+            }
+
+            @Override
+            public void needsExchange() {
+                events.execute(() -> link.onExchangeNeeded(tokenOfExchange, rounds.lastRoundAt(), clock.millis()));
             }
 
             @Override

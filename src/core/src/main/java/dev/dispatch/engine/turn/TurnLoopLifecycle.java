@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.mailbox.StoredKeys;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.RosterAccess;
@@ -40,6 +41,7 @@ public final class TurnLoopLifecycle<S> {
      * @param committer null without a store
      * @param pools a gate for each connection pool of the application
      * @param clusterClock the time on which all instances agree
+     * @param keys null without a store
      */
     public record Context(
             HazelcastInstance member,
@@ -48,7 +50,20 @@ public final class TurnLoopLifecycle<S> {
             List<PoolGate> pools,
             InstantSource clock,
             InstantSource clusterClock,
-            TaskFailures failures) {}
+            TaskFailures failures,
+            @Nullable StoredKeys keys,
+            NewsListener news) {
+        public Context(
+                HazelcastInstance member,
+                ClusterMonitor cluster,
+                @Nullable Committer committer,
+                List<PoolGate> pools,
+                InstantSource clock,
+                InstantSource clusterClock,
+                TaskFailures failures) {
+            this(member, cluster, committer, pools, clock, clusterClock, failures, null, NewsListener.NONE);
+        }
+    }
 
     private final WorkerKind<S> kind;
     private final RosterClient client;
@@ -86,7 +101,17 @@ public final class TurnLoopLifecycle<S> {
                         executor,
                         errors);
         this.loop = new TurnLoop<>(
-                kind, client, context.committer(), context.clock(), executor, context.pools(), rate, metrics, errors);
+                kind,
+                client,
+                context.committer(),
+                context.clock(),
+                executor,
+                context.pools(),
+                rate,
+                metrics,
+                errors,
+                context.keys(),
+                context.news());
     }
 
     /** Begins to maintain the rosters that this instance owns, but takes no turns yet. */

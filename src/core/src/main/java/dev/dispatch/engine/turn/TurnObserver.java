@@ -1,8 +1,11 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.observation.CauseChain;
 import dev.dispatch.engine.observation.FailureLog;
 import dev.dispatch.engine.observation.TracePropagator;
+import dev.dispatch.engine.roster.application.TurnResult;
+import dev.dispatch.engine.roster.application.TurnResult.Outcome;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.function.Supplier;
@@ -16,12 +19,14 @@ public final class TurnObserver {
     private static final String KIND = "worker.kind";
     private static final String NAME = "worker.name";
     private static final String TURN = "turn.id";
+    private static final String MESSAGE = "message.type";
 
     private final String kind;
     private final String spanName;
     private final Supplier<ObservationRegistry> registry;
     private final TracePropagator traces;
     private final FailureLog failures;
+    private final FailureLog messageFailures;
     private final StackTraceCache stackTraces;
 
     /** The registry is looked up only in a turn, because its handlers may depend on the workers. */
@@ -31,11 +36,17 @@ public final class TurnObserver {
         this.registry = registry;
         this.traces = traces;
         this.failures = new FailureLog(kind, System::nanoTime);
+        this.messageFailures = new FailureLog(
+                kind, "A message to", "More messages to " + kind + " fail or must wait", System::nanoTime);
         this.stackTraces = new StackTraceCache(kind);
     }
 
     public StackTraceCache stackTraces() {
         return stackTraces;
+    }
+
+    FailureLog failures() {
+        return failures;
     }
 
     TracePropagator traces() {
@@ -80,6 +91,10 @@ public final class TurnObserver {
                 .lowCardinalityKeyValue("kind", kind)
                 .highCardinalityKeyValue(NAME, turn.name())
                 .highCardinalityKeyValue(TURN, turn.id());
+        Message message = turn.message();
+        if (message != null) {
+            observation.contextualName("receive " + kind).highCardinalityKeyValue(MESSAGE, message.type());
+        }
         String trace = turn.trace();
         if (trace == null) {
             observation.start();
@@ -91,16 +106,31 @@ public final class TurnObserver {
 
     private void attempt(RunningTurn<?> turn, Observation observation) {
         CauseChain causes = turn.callWorker(observation.isNoop() ? null : traces.sampledId());
-        observation.lowCardinalityKeyValue("outcome", causes == null ? "completed" : "failed");
-        if (causes != null) {
-            failures.log(turn.name(), "failed: " + turn.result().failure(), causes);
+        TurnResult result = turn.result();
+        observation.lowCardinalityKeyValue("outcome", outcomeOf(result));
+        FailureLog log = turn.isMessage() ? messageFailures : failures;
+        if (result.outcome() == Outcome.POSTPONED) {
+            log.log(turn.name(), "waits: " + result.failure());
+        } else if (causes != null) {
+            // A rejection is no fault of the application. It reaches the caller, or is logged as a dead letter
+            if (!turn.isMessage() || !MessageTask.isRejection(causes)) {
+                log.log(turn.name(), "failed: " + result.failure(), causes);
+                stackTraces.add(causes);
+            }
             observation.error(causes.failure());
-            stackTraces.add(causes);
         } else if (turn.isTimedOut()) {
-            failures.log(
+            log.log(
                     turn.name(),
-                    "took %d ms, longer than dispatch.workers.%s.timeout; it ended normally, so its result counts"
-                            .formatted(turn.result().tookMillis(), kind));
+                    "took %d ms, longer than %s; it ended normally, so its result counts"
+                            .formatted(result.tookMillis(), turn.timeoutSetting()));
         }
+    }
+
+    private static String outcomeOf(TurnResult result) {
+        return switch (result.outcome()) {
+            case DUPLICATE -> "duplicate";
+            case POSTPONED -> "postponed";
+            default -> result.isFailure() ? "failed" : "completed";
+        };
     }
 }

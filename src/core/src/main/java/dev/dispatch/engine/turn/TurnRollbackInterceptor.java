@@ -17,8 +17,8 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Undoes {@code finish} and {@code next} of a try that fails inside the proxy of a worker. Advice such as {@code @Retryable} catches that
- * failure, so the engine sees only one attempt, which succeeds. The next try also gets a new copy of the state.
+ * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker. Advice such as {@code @Retryable} catches that
+ * failure, so the engine sees only one attempt, which succeeds. The next try also gets new copies of the state and the message.
  */
 public final class TurnRollbackInterceptor implements BeanPostProcessor {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -47,7 +47,7 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor {
     private static void addSavepoints(Advised proxy, String kind) {
         if (proxy.isFrozen()) {
             log.warn(
-                    "The proxy of {} is frozen; if it retries a turn, finish() and next() of the failed try still count",
+                    "The proxy of {} is frozen; if it retries a turn, finish(), next() and afterTurn() of the failed try still count",
                     kind);
             return;
         }
@@ -59,16 +59,16 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor {
 
     private static Advisor savepoint() {
         var advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) TurnRollbackInterceptor::proceed);
-        advisor.setMappedName("turn");
+        advisor.setMappedNames("turn", "receive");
         return advisor;
     }
 
     private static @Nullable Object proceed(MethodInvocation call) throws Throwable {
-        if (call.getArguments().length != 2 || !(call.getArguments()[1] instanceof RunningTurn<?> turn)) {
+        @Nullable Object[] arguments = call.getArguments();
+        if (arguments.length < 2 || !(arguments[arguments.length - 1] instanceof RunningTurn<?> turn)) {
             return call.proceed();
         }
-        call.getArguments()[0] = turn.stateForTry(call.getArguments()[0]);
-        Runnable rollback = turn.savepoint();
+        Runnable rollback = turn.beginTry(arguments);
         try {
             return call.proceed();
         } catch (Throwable failure) {

@@ -38,15 +38,17 @@ final class TurnThreads {
     private final Executor threads;
     private final PoolLimit pools;
     private final Runnable onIdle;
+    private final Runnable onUrgentResult;
     private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
     private long endedAt;
 
-    /** {@code onIdle} is called when a thread has no more turns. */
-    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable onIdle) {
+    /** {@code onIdle} is called when a thread has no more turns, and {@code onUrgentResult} after each {@linkplain RunningTurn#isUrgent urgent} result. */
+    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable onIdle, Runnable onUrgentResult) {
         this.pools = pools;
         this.limit = limit;
         this.threads = threads;
         this.onIdle = onIdle;
+        this.onUrgentResult = onUrgentResult;
     }
 
     void add(Collection<? extends RunningTurn<?>> turns) {
@@ -117,6 +119,9 @@ final class TurnThreads {
                 cleaner.clear();
                 if (run(turn)) {
                     ended.add(turn);
+                    if (turn.isUrgent()) {
+                        onUrgentResult.run();
+                    }
                 }
             }
         } finally {

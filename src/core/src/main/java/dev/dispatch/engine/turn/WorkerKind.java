@@ -1,19 +1,28 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.observation.TracePropagator;
+import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.schedule.Timing;
+import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import io.micrometer.observation.ObservationRegistry;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +30,29 @@ import org.jspecify.annotations.Nullable;
  * One kind of workers, as this instance knows it.
  *
  * @param worker supplies the bean lazily, because the bean may inject {@link Workers} itself
+ * @param messages null unless the bean is a {@link Receiver}
+ * @param jobs null unless the workers are recurring jobs. Then it has the settings of the jobs that this instance knows, by name
  */
 public record WorkerKind<S>(
-        String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings, TurnObserver observer) {
+        String name,
+        Supplier<Worker<S>> worker,
+        StateCodec<S> codec,
+        WorkerSettings settings,
+        TurnObserver observer,
+        @Nullable MessageCodec messages,
+        @Nullable Map<String, WorkerSettings> jobs) {
+    private static final int MAX_KEY_LENGTH = 200;
     private static final VarHandle TIMING = timingOfSchedule();
+
+    /** Creates a kind without messages. */
+    public WorkerKind(
+            String name,
+            Supplier<Worker<S>> worker,
+            StateCodec<S> codec,
+            WorkerSettings settings,
+            TurnObserver observer) {
+        this(name, worker, codec, settings, observer, null, null);
+    }
 
     /** Creates a kind without observations and traces. */
     public WorkerKind(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
@@ -34,6 +62,92 @@ public record WorkerKind<S>(
                 codec,
                 settings,
                 new TurnObserver(name, () -> ObservationRegistry.NOOP, TracePropagator.NONE));
+    }
+
+    public WorkerKind<S> withMessages(@Nullable MessageCodec received) {
+        return new WorkerKind<>(name, worker, codec, settings, observer, received, jobs);
+    }
+
+    public WorkerKind<S> asRecurring(Map<String, WorkerSettings> knownJobs) {
+        return new WorkerKind<>(name, worker, codec, settings, observer, messages, Map.copyOf(knownJobs));
+    }
+
+    /** Whether the workers are recurring jobs. A job that has used up its attempts skips its turn, while another worker is paused. */
+    public boolean isRecurring() {
+        return jobs != null;
+    }
+
+    public Set<String> jobNames() {
+        return jobs == null ? Set.of() : jobs.keySet();
+    }
+
+    /** Whether a worker is a job that only another version of the application has. */
+    boolean isUnknownJob(String workerName) {
+        return jobs != null && !jobs.containsKey(workerName);
+    }
+
+    /** Returns the settings for the timeout and the retries of a worker. */
+    public WorkerSettings settingsOf(String workerName) {
+        return jobs == null ? settings : jobs.getOrDefault(workerName, settings);
+    }
+
+    /** Names the setting that limits the attempts of a worker, for the log. */
+    String timeoutSetting(String workerName) {
+        return (isRecurring() ? "dispatch.recurring." + workerName : "dispatch.workers." + name) + ".timeout";
+    }
+
+    public boolean receives() {
+        return messages != null;
+    }
+
+    @SuppressWarnings("unchecked") // the codec reads only the types that the bean has declared
+    Receiver<S, WorkerMessage<S>> receiver() {
+        return (Receiver<S, WorkerMessage<S>>) worker.get();
+    }
+
+    /**
+     * Encodes a message, with a new id and the trace of the calling thread.
+     *
+     * @throws IllegalArgumentException if the name or the key is invalid, if this kind does not receive the message, or if the message is inexact or too large
+     */
+    public Message newMessage(String workerName, WorkerMessage<S> message, long now, Message.@Nullable Caller caller) {
+        Objects.requireNonNull(message, "The message is null");
+        if (messages == null) {
+            throw new IllegalArgumentException(
+                    "The kind receives no messages, because its bean does not implement Receiver");
+        }
+        return new Message(
+                UUID.randomUUID(),
+                new WorkerName(workerName).value(),
+                messages.typeOf(message),
+                requireAllowedSize("message", messages.write(message)),
+                requireValidKey(message.idempotencyKey()),
+                now,
+                trace(),
+                caller);
+    }
+
+    private static @Nullable String requireValidKey(@Nullable String key) {
+        if (key == null) {
+            return null;
+        }
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
+            throw new IllegalArgumentException("An idempotency key has 1 to %d characters, but this one has %d"
+                    .formatted(MAX_KEY_LENGTH, key.length()));
+        }
+        // A database would refuse or replace these characters
+        if (key.codePoints().anyMatch(point -> point == 0 || Character.getType(point) == Character.SURROGATE)) {
+            throw new IllegalArgumentException("An idempotency key must not contain U+0000 or an unpaired surrogate");
+        }
+        return key;
+    }
+
+    /** Returns the worker that a message creates for an unknown name; null if it creates none. Throws what the codec or the application throws. */
+    public @Nullable NewWorker initialWorker(String workerName, long now) {
+        S state = receives() ? receiver().initial(workerName) : null;
+        return state == null
+                ? null
+                : new NewWorker(workerName, write(state), timing(state).afterEnlistment(now, 0));
     }
 
     /** The trace context of the calling thread, in which a new worker's first turn continues; null without a trace. */
@@ -71,18 +185,19 @@ public record WorkerKind<S>(
 
     /** Writes a state. Throws an {@link IllegalArgumentException} if it exceeds {@code max-state}. */
     public byte[] write(S state, Decoded<S> before) {
-        return requireAllowedSize(codec.write(state, before));
+        return requireAllowedSize("state", codec.write(state, before));
     }
 
     public byte[] write(S state) {
-        return requireAllowedSize(codec.write(state));
+        return requireAllowedSize("state", codec.write(state));
     }
 
-    private byte[] requireAllowedSize(byte[] json) {
+    private byte[] requireAllowedSize(String noun, byte[] json) {
         if (json.length > settings.maxState().toBytes()) {
             throw new IllegalArgumentException(
-                    "A state of %,d bytes is too large; dispatch.workers.%s.max-state allows %,d"
-                            .formatted(json.length, name, settings.maxState().toBytes()));
+                    "A %s of %,d bytes is too large; dispatch.workers.%s.max-state allows %,d"
+                            .formatted(
+                                    noun, json.length, name, settings.maxState().toBytes()));
         }
         return json;
     }

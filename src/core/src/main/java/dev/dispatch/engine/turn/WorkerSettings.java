@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
@@ -29,6 +31,9 @@ import org.springframework.util.unit.DataSize;
  * @param virtualThreads whether turns run on virtual threads, for kinds that only wait; needs Java 21
  * @param awaitStore whether a turn begins only when the store has the state before it
  * @param keepEnded how long a finished or terminated worker can be found
+ * @param maxAttempts after how many failed attempts a turn or a message is given up; null for the defaults
+ * @param maxMessages the size of one worker's mailbox
+ * @param keepKeys how long idempotency keys count
  */
 public record WorkerSettings(
         @DefaultValue("256") int limit,
@@ -48,7 +53,13 @@ public record WorkerSettings(
         @DefaultValue("false") boolean awaitStore,
 
         @DefaultValue("7d") @DurationUnit(ChronoUnit.SECONDS)
-        Duration keepEnded) {
+        Duration keepEnded,
+
+        @Nullable Integer maxAttempts,
+        @DefaultValue("1000") int maxMessages,
+
+        @DefaultValue("7d") @DurationUnit(ChronoUnit.SECONDS)
+        Duration keepKeys) {
     /** The cap of durations. Adding it to a time does not overflow, even in nanoseconds. */
     private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
@@ -58,21 +69,53 @@ public record WorkerSettings(
     /** One attempt in eleven days. Slots far enough apart would overflow a time in nanoseconds. */
     private static final double MIN_RATE = 0.000_001;
 
+    @ConstructorBinding
     public WorkerSettings {
         limit = Math.min(limit, MAX_LIMIT);
         timeout = capped(timeout);
         retryAfter = capped(retryAfter);
         maxRetryAfter = capped(maxRetryAfter);
         keepEnded = capped(keepEnded);
+        keepKeys = capped(keepKeys);
     }
 
-    private static Duration capped(Duration duration) {
+    /** Creates settings with the defaults for attempts and messages. */
+    public WorkerSettings(
+            int limit,
+            double rate,
+            Duration timeout,
+            Duration retryAfter,
+            Duration maxRetryAfter,
+            DataSize maxState,
+            boolean virtualThreads,
+            boolean awaitStore,
+            Duration keepEnded) {
+        this(
+                limit,
+                rate,
+                timeout,
+                retryAfter,
+                maxRetryAfter,
+                maxState,
+                virtualThreads,
+                awaitStore,
+                keepEnded,
+                null,
+                1_000,
+                Duration.ofDays(7));
+    }
+
+    static Duration capped(Duration duration) {
         return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
     }
 
     /** Reads the settings of a kind, and refuses the start if one is unknown or invalid. */
     public static WorkerSettings of(Binder settings, String kind) {
-        String prefix = SettingNames.ofKind(kind).toString();
+        return at(settings, SettingNames.ofKind(kind).toString());
+    }
+
+    /** Like {@link #of}, for the settings under any prefix. */
+    public static WorkerSettings at(Binder settings, String prefix) {
         WorkerSettings bound = bind(settings, prefix);
         BiConsumer<String, String> refuse = (name, rule) -> {
             String property = prefix + "." + name;
@@ -88,10 +131,24 @@ public record WorkerSettings(
         if (bound.maxState.toBytes() < 1) {
             refuse.accept("max-state", "must be positive");
         }
+        if (bound.maxAttempts != null && bound.maxAttempts < 1) {
+            refuse.accept("max-attempts", "must be positive");
+        }
+        if (bound.maxMessages < 1) {
+            refuse.accept("max-messages", "must be positive");
+        }
         if (bound.keepEnded.isNegative()) {
             refuse.accept("keep-ended", "must not be negative");
         }
-        Map.of("timeout", bound.timeout, "retry-after", bound.retryAfter, "max-retry-after", bound.maxRetryAfter)
+        Map.of(
+                        "timeout",
+                        bound.timeout,
+                        "retry-after",
+                        bound.retryAfter,
+                        "max-retry-after",
+                        bound.maxRetryAfter,
+                        "keep-keys",
+                        bound.keepKeys)
                 .forEach((name, value) -> {
                     if (value.compareTo(Duration.ofMillis(1)) < 0) {
                         refuse.accept(name, "must be at least 1ms");

@@ -127,7 +127,8 @@ class WorkerSettingsTests {
     void mistypedArgumentOfAKindIsRefused() {
         assertThatThrownBy(() -> start("dispatch.workers.devices.timout", "5s"))
                 .hasRootCauseMessage("dispatch.workers.devices.timout: is unknown; a kind has limit, rate, timeout, "
-                        + "retry-after, max-retry-after, max-state, virtual-threads, await-store, keep-ended");
+                        + "retry-after, max-retry-after, max-state, virtual-threads, await-store, keep-ended, "
+                        + "max-attempts, max-messages, keep-keys");
     }
 
     @ParameterizedTest
