@@ -93,6 +93,7 @@ final class RunningAttempts {
             case FINISHED -> lifecycle.finish(slot, entry, result, now);
             case GAVE_UP -> lifecycle.giveUp(slot, entry, result, now);
             case SKIPPED -> lifecycle.skip(slot, entry, result, now);
+            case POSTPONED -> lifecycle.postpone(slot, entry, result.next().at());
             default -> lifecycle.fail(slot, entry, result, now, mustSave);
         }
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {

@@ -6,7 +6,7 @@ package dev.dispatch.engine.roster.application;
  *
  * @param update lets a caller retry an update that the roster has refused
  * @param outbox lets the relay apply the worker's rows of the outbox first
- * @param restart lets the instances restart that the worker may have crashed
+ * @param restart lets the instances restart that the worker may have crashed, or that lack its code
  */
 public record TurnHolds(long update, long outbox, long restart) {
     public static final TurnHolds NONE = new TurnHolds(0, 0, 0);

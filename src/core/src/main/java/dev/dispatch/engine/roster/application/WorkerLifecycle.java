@@ -305,6 +305,12 @@ final class WorkerLifecycle {
         changes.saveLater(slot);
     }
 
+    /** Forgets an attempt that its instance cannot run, and holds the turn. The turn keeps its deadline and its id. */
+    void postpone(int slot, WorkerEntry entry, long until) {
+        abandon(slot, entry);
+        hold(slot, workers.entry(slot), entry.holds().forRestart(until));
+    }
+
     /** Replaces the state, and resets the backoff. Unless the new state is equal, the turn gets another id. */
     void update(int slot, WorkerEntry entry, byte[] state, boolean isEqual, Deadline deadline, long now) {
         EntryBuilder next = nextVersion(entry, now);
