@@ -1,7 +1,8 @@
 package dev.dispatch.faults;
 
-import dev.dispatch.faults.Network.Host;
 import dev.dispatch.testing.DatabaseServer;
+import dev.dispatch.testing.Network;
+import dev.dispatch.testing.Network.Host;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.dispatch.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.dispatch.faults.Network.Host;
+import dev.dispatch.testing.Network.Host;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

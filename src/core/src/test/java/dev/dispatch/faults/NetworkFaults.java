@@ -8,7 +8,7 @@ import static dev.dispatch.faults.Run.holdUntil;
 import static dev.dispatch.faults.Run.hosts;
 import static java.lang.System.currentTimeMillis;
 
-import dev.dispatch.faults.Network.Host;
+import dev.dispatch.testing.Network.Host;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,9 +6,9 @@ import static dev.dispatch.faults.Row.Time.SILENCE_OF_TURNS;
 import static java.lang.System.currentTimeMillis;
 
 import dev.dispatch.faults.Clients.Change;
-import dev.dispatch.faults.Network.Host;
 import dev.dispatch.faults.Row.Count;
 import dev.dispatch.faults.Turns.Attempt;
+import dev.dispatch.testing.Network.Host;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

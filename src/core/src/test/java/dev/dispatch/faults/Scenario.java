@@ -3,6 +3,7 @@ package dev.dispatch.faults;
 import static dev.dispatch.faults.Setup.postgresql;
 
 import dev.dispatch.faults.FaultyConnection.Fault;
+import dev.dispatch.testing.Network;
 import java.util.List;
 import java.util.Locale;
 import org.springframework.util.function.ThrowingConsumer;

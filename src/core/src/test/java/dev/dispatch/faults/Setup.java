@@ -2,6 +2,7 @@ package dev.dispatch.faults;
 
 import dev.dispatch.testing.DatabaseServer;
 import dev.dispatch.testing.MysqlServer;
+import dev.dispatch.testing.Network;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.util.List;

@@ -65,10 +65,12 @@ public final class PostgresqlServer implements DatabaseServer {
                     "--locale=C.UTF-8"));
             Files.writeString(data.resolve("pg_hba.conf"), "host all all samenet scram-sha-256\n", APPEND);
         } else {
-            String source =
-                    "host=%s port=%d user=%s password=%s".formatted(primary.folder, primary.port, USER, PASSWORD);
             run(command(
-                    "pg_basebackup", "--dbname=" + source, "--write-recovery-conf", "--checkpoint=fast", "--no-sync"));
+                    "pg_basebackup",
+                    "--dbname=" + primary.socket(),
+                    "--write-recovery-conf",
+                    "--checkpoint=fast",
+                    "--no-sync"));
         }
         Runtime.getRuntime().addShutdownHook(new Thread(this::delete));
         start();
@@ -195,6 +197,23 @@ public final class PostgresqlServer implements DatabaseServer {
 
     public static void execute(String url, String sql) {
         new JdbcTemplate(new DriverManagerDataSource(url, USER, PASSWORD)).execute(sql);
+    }
+
+    /** Queries the database {@code postgres}, also in another network namespace. Returns a line for each row. */
+    public List<String> query(String sql) {
+        run(List.of(
+                binaries + "/psql",
+                "--no-psqlrc",
+                "--no-align",
+                "--tuples-only",
+                "--dbname=dbname=postgres " + socket(),
+                "--command=" + sql));
+        return contentOf(folder.resolve("output").toFile()).lines().toList();
+    }
+
+    /** The connection string of its Unix socket. */
+    private String socket() {
+        return "host=%s port=%d user=%s password=%s".formatted(folder, port, USER, PASSWORD);
     }
 
     /** All that the server has logged. */

@@ -1,4 +1,4 @@
-package dev.dispatch.faults;
+package dev.dispatch.testing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,31 +16,32 @@ import java.util.stream.Collectors;
  * Hosts on one bridge. The bridge and each host have a network namespace of their own, so nothing of the machine changes, and no packet
  * leaves it. Needs root, {@code ip} and {@code iptables}. Not thread-safe.
  */
-final class Network implements AutoCloseable {
-    static final int MEMBER_PORT = 5701;
+public final class Network implements AutoCloseable {
+    public static final int MEMBER_PORT = 5701;
 
     private final List<Process> namespaces = new ArrayList<>();
     private final Set<Host> filtering = new HashSet<>();
     private final Process bridge = namespace();
     private int hosts;
 
-    Network() throws IOException {
+    public Network() throws IOException {
         run(bridge, "ip link add name bridge0 up type bridge");
     }
 
     /** A machine with one address. It exists as long as its namespace. */
-    record Host(int number, Process namespace) {
-        String address() {
+    public record Host(int number, Process namespace) {
+        public String address() {
             return "10.0.%d.%d".formatted(number / 256, number % 256);
         }
 
         /** The words that run a command on this host. */
-        List<String> launcher() {
+        public List<String> launcher() {
             return enter(namespace);
         }
 
-        void run(String script) throws IOException {
-            Network.run(namespace, script);
+        /** Runs a shell script on this host, and returns its output. Any thread may call it. */
+        public String run(String script) throws IOException {
+            return Network.run(namespace, script);
         }
 
         private String port() {
@@ -49,14 +50,14 @@ final class Network implements AutoCloseable {
     }
 
     /** Adds a host with an address that no host has had. */
-    Host add() throws IOException {
+    public Host add() throws IOException {
         Host host = unplugged(++hosts);
         plug(host);
         return host;
     }
 
     /** Adds an unplugged host that can take the place of another one. */
-    Host twinOf(Host host) throws IOException {
+    public Host twinOf(Host host) throws IOException {
         return unplugged(host.number());
     }
 
@@ -74,17 +75,17 @@ final class Network implements AutoCloseable {
         return host;
     }
 
-    void plug(Host host) throws IOException {
+    public void plug(Host host) throws IOException {
         run(bridge, "ip link set %s master bridge0".formatted(host.port()));
     }
 
     /** Silently drops all packets from and to a host. */
-    void unplug(Host host) throws IOException {
+    public void unplug(Host host) throws IOException {
         run(bridge, "ip link set %s nomaster".formatted(host.port()));
     }
 
     /** Silently drops all packets between two groups of hosts. */
-    void cut(List<Host> some, List<Host> others) throws IOException {
+    public void cut(List<Host> some, List<Host> others) throws IOException {
         for (Host host : some) {
             dropFrom(others, host);
         }
@@ -94,12 +95,12 @@ final class Network implements AutoCloseable {
     }
 
     /** Silently drops the packets that some hosts send to another one, but not those in the other direction. */
-    void dropFrom(List<Host> senders, Host host) throws IOException {
+    public void dropFrom(List<Host> senders, Host host) throws IOException {
         drop(host, "--source " + senders.stream().map(Host::address).collect(Collectors.joining(",")));
     }
 
     /** Silently drops what other hosts send to the port of the member. Its own connections work. */
-    void firewall(Host host) throws IOException {
+    public void firewall(Host host) throws IOException {
         drop(host, "--in-interface eth0 --protocol tcp --dport " + MEMBER_PORT);
     }
 
@@ -109,7 +110,7 @@ final class Network implements AutoCloseable {
     }
 
     /** Removes all cuts and firewalls. */
-    void heal() throws IOException {
+    public void heal() throws IOException {
         for (Host host : filtering) {
             run(host.namespace(), "iptables --wait --flush INPUT");
         }
@@ -117,7 +118,7 @@ final class Network implements AutoCloseable {
     }
 
     /** Returns the next packets between members, with a character for each byte. Needs {@code tcpdump}. */
-    String capture(int packets, Path file) throws IOException {
+    public String capture(int packets, Path file) throws IOException {
         run(bridge, "timeout 60 tcpdump -i bridge0 -c %d -w - tcp port %d >'%s'".formatted(packets, MEMBER_PORT, file));
         return Files.readString(file, StandardCharsets.ISO_8859_1);
     }
@@ -145,7 +146,7 @@ final class Network implements AutoCloseable {
         return List.of("nsenter", "--target", "" + namespace.pid(), "--net");
     }
 
-    private static void run(Process namespace, String script) throws IOException {
+    private static String run(Process namespace, String script) throws IOException {
         List<String> command = new ArrayList<>(enter(namespace));
         command.addAll(List.of("sh", "-ec", script));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -153,5 +154,6 @@ final class Network implements AutoCloseable {
         if (process.onExit().join().exitValue() != 0) {
             throw new IOException(script + " failed: " + output.strip());
         }
+        return output;
     }
 }
