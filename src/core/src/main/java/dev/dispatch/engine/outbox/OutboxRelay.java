@@ -60,6 +60,11 @@ public final class OutboxRelay implements Relay {
         /** Whether this instance may change rosters now. */
         boolean isWritable();
 
+        /** The size of a mailbox. */
+        default int maxMessages() {
+            return 1_000;
+        }
+
         /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
         WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
     }

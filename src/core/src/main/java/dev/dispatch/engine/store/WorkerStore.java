@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.mailbox.StoredKeys;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
@@ -108,6 +109,10 @@ public final class WorkerStore {
     /** Does not connect until it is used. */
     public InstanceTable instanceTable() {
         return instances;
+    }
+
+    public StoredKeys keys() {
+        return (kind, name, key, now) -> false;
     }
 
     public StoreReader reader() {
