@@ -5,6 +5,7 @@ import java.lang.reflect.Type;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
@@ -32,6 +33,11 @@ public final class MessageCodec {
      */
     public static MessageCodec of(JsonMapper mapper, Type messageType) {
         return new MessageCodec(mapper, mapper.constructType(messageType));
+    }
+
+    /** The concrete classes of the messages. */
+    public Set<Class<?>> classes() {
+        return Set.copyOf(names.keySet());
     }
 
     /** Returns the name of a message's type. Throws an {@link IllegalArgumentException} if the kind does not receive that type. */
