@@ -3,24 +3,24 @@ package dev.dispatch.worker;
 import java.time.Duration;
 import java.time.Instant;
 
-/** The turn that a worker takes. Valid until {@link Worker#turn} returns. */
+/** The turn that a worker takes, by its schedule or for a message. Valid until {@link Worker#turn} or {@link Receiver#receive} returns. */
 public interface Turn {
     /** The name of the worker. */
     String name();
 
     /**
      * A UUID for this turn, for example for the header {@code Idempotency-Key}. It is the same in every attempt, unless a caller changes the state
-     * between two of them.
+     * between two of them. For a message, it derives from the idempotency key if there is one, and never changes.
      */
     String id();
 
-    /** The time for which this turn was scheduled; the same in every attempt. */
+    /** The time for which this turn was scheduled, or at which its message was sent; the same in every attempt. */
     Instant dueAt();
 
-    /** The time since this turn first failed; zero until then. An update resets it. */
+    /** The time since this turn first failed; zero until then. An update resets it, except for a message. */
     Duration failingFor();
 
-    /** Sets when the next turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}. */
+    /** Sets when the next scheduled turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}. */
     void next(Duration delay);
 
     /** Removes the worker when this attempt succeeds. */
@@ -31,6 +31,6 @@ public interface Turn {
         return 1;
     }
 
-    /** Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled turn. */
+    /** Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled turn and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}. */
     default void retryAfter(Duration delay) {}
 }

@@ -6,12 +6,15 @@ import org.jspecify.annotations.Nullable;
  * A message for workers with the state {@code S}. It is a record, often one of a sealed interface, which needs no Jackson
  * annotation. Like a state, a message is refused if it is too large or would not come back equal from JSON.
  *
+ * <p>A message is stored under the simple name of its class. It waits if the receiving instance does not know that name or one of its
+ * fields. So keep the name of a renamed class with {@code @JsonTypeName}, and name a removed field in {@code @JsonIgnoreProperties}.
+ *
  * @see Receiver
  */
 public interface WorkerMessage<S> {
 
     /**
-     * Returns a key by which repeats are dropped, or null. A worker handles only one message with this key. The key counts from the
+     * Returns a key of 1 to 200 characters by which repeats are dropped, or null. A worker handles only one message with this key. The key counts from the
      * first success until {@code keep-keys} has passed, even if the worker ends meanwhile.
      */
     default @Nullable String idempotencyKey() {

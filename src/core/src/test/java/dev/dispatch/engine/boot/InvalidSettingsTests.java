@@ -32,6 +32,9 @@ class InvalidSettingsTests {
             dispatch.workers.devices.max-state=0KB          | must be positive
             dispatch.workers.devices.max-state=9999999999TB | must be a size such as 64KB
             dispatch.workers.devices.await-store=perhaps    | must be true or false
+            dispatch.workers.devices.max-attempts=0         | must be positive
+            dispatch.workers.devices.max-messages=0         | must be positive
+            dispatch.workers.devices.keep-keys=0            | must be at least 1ms
             dispatch.workers.devices.keep-ended=-1ms        | must not be negative
             """)
     void refusalNamesPropertyValueAndWhatIsAllowed(String setting, String allowed, CapturedOutput output) {
