@@ -68,6 +68,7 @@ class ArchitectureTest {
             "engine.state",
             "engine.observation",
             "engine.turn",
+            "engine.recurring",
             "engine.call",
             "engine.testkit",
             "engine.console",
@@ -90,8 +91,8 @@ class ArchitectureTest {
 
     /** What packages further up may not depend on, with the only packages that may. */
     private static final Map<String, Set<String>> HIDDEN = Map.of(
-            "engine.state", Set.of("engine.turn", "engine.call", "engine.testkit", "engine.boot"),
-            "engine.turn", Set.of("engine.call", "engine.testkit", "engine.console", "engine.boot"),
+            "engine.state", Set.of("engine.turn", "engine.recurring", "engine.call", "engine.testkit", "engine.boot"),
+            "engine.turn", Set.of("engine.recurring", "engine.call", "engine.testkit", "engine.console", "engine.boot"),
             "engine.console", Set.of("engine.boot"),
             "engine.boot", Set.of(),
             "center.patrol", Set.of("center.operations"),

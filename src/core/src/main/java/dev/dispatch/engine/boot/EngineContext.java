@@ -97,6 +97,9 @@ final class EngineContext extends AnnotationConfigApplicationContext {
         registerBean(InstanceEventLog.class, () -> new InstanceEventLog(application));
         registerBean(MinimumInstancesLog.class);
         registerBean(
+                WorkerEvents.class,
+                () -> new WorkerEvents(application, failures().of("worker-events")));
+        registerBean(
                 "description",
                 MemberConfigCustomizer.class,
                 () -> config -> Overview.configure(config, version(application)));
@@ -105,9 +108,9 @@ final class EngineContext extends AnnotationConfigApplicationContext {
     }
 
     /** Creates all beans, and with them the Hazelcast member. */
-    void startMember(Set<String> kinds, Optional<MembershipService> membership) {
+    void startMember(Set<String> kinds, Set<String> jobs, Optional<MembershipService> membership) {
         registerBean(MemberConfigCustomizer.class, () -> config -> {
-            MemberKinds.publish(config, kinds);
+            MemberKinds.publish(config, kinds, jobs);
             config.getMemberAttributeConfig()
                     .setAttribute("dispatch.store.type=application", String.valueOf(usesApplicationDatabase()));
         });

@@ -35,18 +35,21 @@ final class ForeignKind implements OutboxRelay.Kind {
         this.rosters = rosters;
         String prefix = SettingNames.ofKind(kind.name()).toString();
         Binder settings = new Binder(new MapConfigurationPropertySource(Map.of(
-                prefix + ".timeout", kind.timeoutMillis() + "ms",
-                prefix + ".keep-ended", kind.keepEndedMillis() + "ms")));
+                prefix + ".timeout",
+                kind.timeoutMillis() + "ms",
+                prefix + ".keep-ended",
+                kind.keepEndedMillis() + "ms",
+                prefix + ".max-messages",
+                kind.maxMessages())));
         JsonMapper json = JsonMapper.shared();
-        client = new KindClient<>(
-                new WorkerKind<>(
-                        kind.name(),
-                        () -> {
-                            throw new IllegalStateException("This instance has no Worker bean " + kind.name());
-                        },
-                        new StateCodec<>(json, json.constructType(Object.class)),
-                        WorkerSettings.of(settings, kind.name())),
-                clock);
+        WorkerKind<Object> withoutBean = new WorkerKind<>(
+                kind.name(),
+                () -> {
+                    throw new IllegalStateException("This instance has no Worker bean " + kind.name());
+                },
+                new StateCodec<>(json, json.constructType(Object.class)),
+                WorkerSettings.of(settings, kind.name()));
+        client = new KindClient<>(kind.isRecurring() ? withoutBean.asRecurring(Map.of()) : withoutBean, clock);
     }
 
     Rosters rosters() {
@@ -57,6 +60,11 @@ final class ForeignKind implements OutboxRelay.Kind {
     @Override
     public boolean isWritable() {
         return isDeployed && client.isWritable();
+    }
+
+    @Override
+    public int maxMessages() {
+        return client.kind().settings().maxMessages();
     }
 
     /** The row waits, because only the bean knows the schedule of the new state. */

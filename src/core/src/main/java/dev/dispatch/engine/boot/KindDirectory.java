@@ -31,12 +31,14 @@ final class KindDirectory {
     private static final Logger log = LoggerFactory.getLogger(KindDirectory.class);
 
     /** The settings of a kind that also matter at an instance which takes none of its turns. */
-    record Description(String name, long timeoutMillis, long keepEndedMillis) {
+    record Description(String name, long timeoutMillis, long keepEndedMillis, int maxMessages, boolean isRecurring) {
         static Description of(WorkerKind<?> kind) {
             return new Description(
                     kind.name(),
                     kind.settings().timeout().toMillis(),
-                    kind.settings().keepEnded().toMillis());
+                    kind.settings().keepEnded().toMillis(),
+                    kind.settings().maxMessages(),
+                    kind.isRecurring());
         }
     }
 

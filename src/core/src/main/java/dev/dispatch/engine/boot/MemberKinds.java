@@ -7,27 +7,37 @@ import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.worker.Workers;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes the kinds of an instance as an attribute of its Hazelcast member, and reads those of other members. */
+/** Publishes the kinds and jobs of an instance as attributes of its Hazelcast member, and reads those of other members. */
 record MemberKinds(Cluster cluster) {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    static void publish(Config config, Set<String> kinds) {
+    static void publish(Config config, Set<String> kinds, Set<String> jobs) {
         config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, String.join("\n", kinds));
+        config.getMemberAttributeConfig().setAttribute(MemberConfig.JOBS, String.join("\n", jobs));
     }
 
     /** The kinds whose Worker beans an instance has. */
     static List<String> of(Member member) {
-        return member.getAttributes()
-                .getOrDefault(MemberConfig.KINDS, "")
-                .lines()
-                .toList();
+        return names(member, MemberConfig.KINDS);
+    }
+
+    Map<UUID, List<String>> jobsByMember() {
+        return cluster.getMembers().stream()
+                .collect(Collectors.toMap(Member::getUuid, member -> names(member, MemberConfig.JOBS)));
+    }
+
+    private static List<String> names(Member member, String attribute) {
+        return member.getAttributes().getOrDefault(attribute, "").lines().toList();
     }
 
     /** The processes of the instances that have a kind, the youngest last. */
@@ -38,7 +48,7 @@ record MemberKinds(Cluster cluster) {
                 .toList();
     }
 
-    /** Logs a warning for each present or future instance that lacks a kind of this instance. */
+    /** Logs a warning for each present or future instance that lacks a kind or a job of this instance. */
     void warnOfMissingKinds() {
         cluster.addMembershipListener(new MembershipAdapter() {
             @Override
@@ -56,5 +66,13 @@ record MemberKinds(Cluster cluster) {
                         "The instance at {} has no Worker bean {}; the turns of its share of these workers wait until it stops or is drained",
                         other.getAddress(),
                         kind));
+        List<String> jobs = new ArrayList<>(names(cluster.getLocalMember(), MemberConfig.JOBS));
+        jobs.removeAll(names(other, MemberConfig.JOBS));
+        if (!jobs.isEmpty()) {
+            log.warn(
+                    "The instance at {} lacks the @Recurring jobs {}; those that it owns wait until it stops or is drained",
+                    other.getAddress(),
+                    String.join(", ", jobs));
+        }
     }
 }

@@ -60,6 +60,11 @@ final class TurnStarter {
         }
     }
 
+    /** Repeats a background task from now until {@link #stop}. */
+    void repeat(Runnable task, Duration delay) {
+        var unused = background.scheduleWithFixedDelay(task, delay);
+    }
+
     /** Prevents a later start, and ends the background tasks of the kinds. Running turns go on. */
     synchronized void stop() {
         isWaiting = false;

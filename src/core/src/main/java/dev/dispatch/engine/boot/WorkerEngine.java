@@ -12,6 +12,7 @@ import dev.dispatch.engine.membership.MembershipService;
 import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.engine.pool.ApplicationPool;
 import dev.dispatch.engine.pool.PoolGate;
+import dev.dispatch.engine.recurring.JobReconciler;
 import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
@@ -97,6 +98,7 @@ final class WorkerEngine
         }
         isRunning = true;
         awaitAdmission();
+        jobs().ifPresent(this::reconcileJobs);
         startTurnsWhenReady();
     }
 
@@ -125,7 +127,8 @@ final class WorkerEngine
     }
 
     private void startMember() {
-        context.startMember(kinds.keySet(), membership);
+        context.startMember(
+                kinds.keySet(), jobs().map(jobs -> jobs.kind().jobNames()).orElse(Set.of()), membership);
         membership
                 .map(service -> service.start(member(), context.getBean(MemberReset.class)))
                 .ifPresent(instances().gate()::setPermitSource);
@@ -166,6 +169,22 @@ final class WorkerEngine
             stop();
             throw e;
         }
+    }
+
+    private Optional<KindClient<?>> jobs() {
+        return kinds.values().stream()
+                .filter(client -> client.kind().isRecurring())
+                .findAny();
+    }
+
+    private void reconcileJobs(KindClient<?> jobs) {
+        MemberKinds members = new MemberKinds(member().getCluster());
+        JobReconciler reconciler =
+                new JobReconciler(jobs.workers(), jobs.kind().jobNames(), members::jobsByMember, clock);
+        if (instances().gate().isOpen()) {
+            reconciler.run(); // so that an ApplicationRunner finds the jobs
+        }
+        joined.orElseThrow().turns().repeat(reconciler, JobReconciler.TICK);
     }
 
     private void startTurnsWhenReady() {

@@ -2,24 +2,31 @@ package dev.dispatch.engine.boot;
 
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.call.WorkersRegistrar;
+import dev.dispatch.engine.recurring.JobSettings;
+import dev.dispatch.engine.recurring.RecurringMethod;
 import dev.dispatch.engine.settings.InvalidSettingsException;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.UnknownSettings;
 import dev.dispatch.engine.testkit.ManualClock;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
-import org.springframework.beans.factory.BeanFactory;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -29,9 +36,9 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** Runs the {@link Worker} beans of an application, and adds {@link Workers} for each. */
+/** Runs the {@link Worker} beans and {@link Recurring} methods of an application, and adds {@link Workers} for each kind. */
 @AutoConfiguration
-@ConditionalOnBean(Worker.class)
+@Conditional(WorkersAutoConfiguration.HasWorkers.class)
 @ConditionalOnMissingBean(ManualClock.class)
 class WorkersAutoConfiguration {
 
@@ -52,16 +59,23 @@ class WorkersAutoConfiguration {
     }
 
     @Bean
-    static WorkersRegistrar workersRegistrar(Environment settings, BeanFactory beans) {
+    static WorkersRegistrar workersRegistrar(Environment settings, ListableBeanFactory beans) {
         requireSpringBoot4();
         return new WorkersRegistrar(
                 Workers.class,
                 kinds -> {
                     if (isEnabled(settings)) {
-                        UnknownSettings.warnInApplication(settings, kinds, WorkerSettings.class);
+                        UnknownSettings.warnInApplication(
+                                settings, kinds, WorkerSettings.class, jobSettings(settings, beans));
                     }
                 },
                 kind -> isEnabled(settings) ? beans.getBean(WorkerEngine.class).add(kind) : refusing(kind));
+    }
+
+    private static List<ConfigurationPropertyName> jobSettings(Environment settings, ListableBeanFactory beans) {
+        return RecurringMethod.findAll(beans).stream()
+                .flatMap(job -> JobSettings.namesOf(job.name(settings)))
+                .toList();
     }
 
     /** Runs before the application creates its beans, so nothing has touched its database yet. */
@@ -81,6 +95,26 @@ class WorkersAutoConfiguration {
 
     static boolean isEnabled(Environment settings) {
         return bind(settings, "dispatch.enabled", Boolean.class).orElse(true);
+    }
+
+    static class HasWorkers extends AnyNestedCondition {
+        HasWorkers() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(Worker.class)
+        static class OnWorkerBean {}
+
+        @Conditional(HasJobs.class)
+        static class OnRecurringMethod {}
+    }
+
+    static class HasJobs implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return !RecurringMethod.findAll(Objects.requireNonNull(context.getBeanFactory()))
+                    .isEmpty();
+        }
     }
 
     /** Replaces {@code @ConditionalOnProperty}, which treats {@code off}, {@code no} and {@code 0} as true. */

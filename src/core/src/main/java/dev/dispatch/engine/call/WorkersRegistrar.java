@@ -2,21 +2,27 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.observation.MicrometerTracePropagator;
 import dev.dispatch.engine.observation.TracePropagator;
+import dev.dispatch.engine.recurring.Job;
+import dev.dispatch.engine.recurring.JobRegistry;
+import dev.dispatch.engine.recurring.RecurringMethod;
+import dev.dispatch.engine.settings.InvalidSettingsException;
+import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.settings.TestEnvironment;
 import dev.dispatch.engine.state.StateCodec;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.TurnRollbackInterceptor;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import io.micrometer.observation.ObservationRegistry;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.springframework.aop.scope.ScopedProxyUtils;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
@@ -32,7 +38,7 @@ import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Adds a {@link Workers} bean for each {@link Worker} bean.
+ * Adds a {@link Workers} bean for each {@link Worker} bean, and one for all {@link Recurring} methods.
  *
  * @param type the type by which the beans can be injected
  * @param checkKinds gets the names of all kinds before any bean is created
@@ -40,51 +46,94 @@ import tools.jackson.databind.json.JsonMapper;
 public record WorkersRegistrar(
         Class<?> type, Consumer<List<String>> checkKinds, Function<WorkerKind<?>, Workers<?>> factory)
         implements BeanDefinitionRegistryPostProcessor {
+    private static final String JOB_KIND = "dispatch.recurring-kind";
+
     @Override
     public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
-        TurnRollbackInterceptor.register(registry);
         ConfigurableListableBeanFactory beans = (ConfigurableListableBeanFactory) registry;
-        // A bean behind a scoped proxy has a second definition, and only that one has its type
-        Map<String, String> definitions = new LinkedHashMap<>();
-        for (String name : beans.getBeanNamesForType(Worker.class, true, false)) {
-            if (ScopedProxyUtils.isScopedTarget(name)) {
-                definitions.put(ScopedProxyUtils.getOriginalBeanName(name), name);
-            } else {
-                definitions.putIfAbsent(name, name);
-            }
+        List<WorkerBean> workers = WorkerBean.findAll(beans);
+        List<RecurringMethod> jobs = RecurringMethod.findAll(beans);
+        List<String> kinds = new ArrayList<>();
+        for (WorkerBean bean : workers) {
+            kinds.add(bean.kind());
+            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean));
         }
-        checkKinds.accept(List.copyOf(definitions.keySet()));
-        definitions.forEach((kind, definition) -> {
-            ResolvableType state = beans.getMergedBeanDefinition(definition)
-                    .getResolvableType()
-                    .as(Worker.class)
-                    .getGeneric(0);
-            if (state.resolve() == null) {
-                throw new IllegalStateException(
-                        "The bean '%s' must declare the type of its state, as in Worker<Site>".formatted(kind));
-            }
-            RootBeanDefinition workers = new RootBeanDefinition();
-            workers.setTargetType(ResolvableType.forClassWithGenerics(type, state));
-            workers.setInstanceSupplier(() -> factory.apply(kind(beans, kind, state)));
-            workers.setLazyInit(false); // the engine must know all kinds when it starts
-            workers.addQualifier(new AutowireCandidateQualifier(Qualifier.class, kind));
-            // Ahead-of-time processing cannot generate code for a supplier; this method runs again at the start
-            workers.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
-            registry.registerBeanDefinition(kind + "Workers", workers);
-        });
+        if (!jobs.isEmpty()) {
+            String kind = jobKind(beans, kinds);
+            kinds.add(kind);
+            register(
+                    registry,
+                    "dispatchJobRegistry",
+                    new RootBeanDefinition(JobRegistry.class, () -> new JobRegistry(jobs, beans)));
+            // Beside other kinds, the jobs need their qualifier, so that Workers<?> stays unambiguous
+            registerWorkers(
+                    registry,
+                    kind,
+                    ResolvableType.forClass(Job.class),
+                    workers.isEmpty(),
+                    () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind)));
+        }
+        checkKinds.accept(kinds);
+        TurnRollbackInterceptor.register(registry);
+        if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
+            register(
+                    registry,
+                    DeclaredTypeCheck.BEAN,
+                    new RootBeanDefinition(DeclaredTypeCheck.class, () -> new DeclaredTypeCheck(beans)));
+        }
+    }
+
+    private void registerWorkers(
+            BeanDefinitionRegistry registry,
+            String name,
+            ResolvableType state,
+            boolean isDefaultCandidate,
+            Supplier<WorkerKind<?>> kind) {
+        RootBeanDefinition workers = new RootBeanDefinition();
+        workers.setTargetType(ResolvableType.forClassWithGenerics(type, state));
+        workers.setInstanceSupplier(() -> factory.apply(kind.get()));
+        workers.setDefaultCandidate(isDefaultCandidate);
+        workers.addQualifier(new AutowireCandidateQualifier(Qualifier.class, name));
+        String bean = name + "Workers";
+        register(registry, registry.isBeanNameInUse(bean) ? "dispatch." + bean : bean, workers);
+    }
+
+    private static void register(BeanDefinitionRegistry registry, String name, RootBeanDefinition definition) {
+        definition.setLazyInit(false); // the engine must know all kinds when it starts
+        // Ahead-of-time processing cannot generate code for a supplier; this registrar runs again at the start
+        definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
+        registry.registerBeanDefinition(name, definition);
+    }
+
+    private static String jobKind(BeanFactory beans, List<String> otherKinds) {
+        String kind = beans.getBean(ConfigurableEnvironment.class).getProperty(JOB_KIND, "recurring");
+        if (!WorkerBean.isValidKind(kind)) {
+            throw new InvalidSettingsException(JOB_KIND, kind, WorkerBean.KIND_RULE);
+        }
+        if (otherKinds.contains(kind)) {
+            throw new StartRefusedException(
+                    "A Worker bean and the @Recurring methods both have the kind '%s'; set %s to another name"
+                            .formatted(kind, JOB_KIND));
+        }
+        return kind;
     }
 
     @SuppressWarnings("unchecked") // the bean has declared its type
-    private static <S> WorkerKind<S> kind(BeanFactory beans, String kind, ResolvableType state) {
+    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean) {
+        String kind = bean.kind();
         JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
                 .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
-        return new WorkerKind<>(
-                kind,
-                SingletonSupplier.of(() -> (Worker<S>) beans.getBean(kind, Worker.class)),
-                new StateCodec<>(mapper, mapper.constructType(state.getType())),
-                WorkerSettings.of(
-                        new TestEnvironment(beans.getBean(ConfigurableEnvironment.class)).settingsOf(kind), kind),
-                observer(beans, kind));
+        return new WorkerKind<S>(
+                        kind,
+                        SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),
+                        new StateCodec<>(
+                                mapper, mapper.constructType(bean.state().getType())),
+                        WorkerSettings.of(
+                                new TestEnvironment(beans.getBean(ConfigurableEnvironment.class))
+                                        .settingsOf(kind, Map.of()),
+                                kind),
+                        observer(beans, kind))
+                .withMessages(ReceiverTypes.messagesOf(mapper, bean.type(), kind));
     }
 
     /** Spring itself depends on the API of observations, but not on that of traces. */

@@ -10,12 +10,18 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 public final class SettingNames {
     static final ConfigurationPropertyName DISPATCH = ConfigurationPropertyName.of("dispatch");
     static final ConfigurationPropertyName WORKERS = DISPATCH.append("workers");
+    static final ConfigurationPropertyName JOBS = DISPATCH.append("recurring");
 
     private SettingNames() {}
 
     /** The prefix of the settings of a kind, such as {@code dispatch.workers.deviceworker} for the bean {@code deviceWorker}. */
     public static ConfigurationPropertyName ofKind(String kind) {
         return ConfigurationPropertyName.adapt(WORKERS + "." + kind, '.');
+    }
+
+    /** The prefix of the settings of a job, such as {@code dispatch.recurring.reports.senddaily} for {@code reports.sendDaily}. */
+    public static ConfigurationPropertyName ofJob(String job) {
+        return ConfigurationPropertyName.adapt(JOBS + "." + job, '.');
     }
 
     /** The settings in a record and in the records that it declares, such as {@code cluster.minimum-instances}. */

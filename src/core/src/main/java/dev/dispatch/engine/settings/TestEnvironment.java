@@ -56,9 +56,10 @@ public final class TestEnvironment {
     }
 
     /** Binds the settings of a kind. If the store is dropped, {@code await-store} is off. */
-    public Binder settingsOf(String kind) {
+    public Binder settingsOf(String kind, Map<String, Object> defaults) {
         MutablePropertySources all = new MutablePropertySources(sources);
         all.remove("configurationProperties");
+        all.addLast(new MapPropertySource("dispatchKindDefaults", defaults));
         if (dropsStore()) {
             all.addFirst(
                     new MapPropertySource("dispatchTest", Map.of(SettingNames.ofKind(kind) + ".await-store", false)));

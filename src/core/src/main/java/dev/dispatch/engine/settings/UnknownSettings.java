@@ -1,12 +1,14 @@
 package dev.dispatch.engine.settings;
 
 import static dev.dispatch.engine.settings.SettingNames.DISPATCH;
+import static dev.dispatch.engine.settings.SettingNames.JOBS;
 import static dev.dispatch.engine.settings.SettingNames.WORKERS;
 import static java.util.stream.Collectors.joining;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -30,9 +32,23 @@ public final class UnknownSettings {
     }
 
     /** {@code kindSettings} is the record with the settings of each kind. */
-    public static void warnInApplication(Environment environment, List<String> kinds, Class<?> kindSettings) {
+    public static void warnInApplication(
+            Environment environment,
+            List<String> kinds,
+            Class<?> kindSettings,
+            List<ConfigurationPropertyName> jobSettings) {
         UnknownSettings settings = new UnknownSettings(kinds);
-        settings.add(DISPATCH, List.of("enabled", "web.enabled", "web.path", "web.role", "web.local", "web.trace-url"));
+        settings.add(
+                DISPATCH,
+                List.of(
+                        "enabled",
+                        "recurring-kind",
+                        "web.enabled",
+                        "web.path",
+                        "web.role",
+                        "web.local",
+                        "web.trace-url"));
+        settings.known.addAll(jobSettings);
         kinds.forEach(kind -> settings.add(SettingNames.ofKind(kind), SettingNames.of(kindSettings)));
         settings.warn(environment);
     }
@@ -56,7 +72,9 @@ public final class UnknownSettings {
                 boolean variables = source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
                 // Scripts and Kubernetes have DISPATCH_* variables of their own
                 names.stream()
-                        .filter((variables ? WORKERS : DISPATCH)::isAncestorOf)
+                        .filter(name -> variables
+                                ? WORKERS.isAncestorOf(name) || JOBS.isAncestorOf(name)
+                                : DISPATCH.isAncestorOf(name))
                         .filter(name -> !isKnown(name, variables))
                         .forEach(name -> warn(source, name, variables));
             }
@@ -85,6 +103,12 @@ public final class UnknownSettings {
     }
 
     private String reason(ConfigurationPropertyName name, boolean isVariable) {
+        if (JOBS.isAncestorOf(name) && known.stream().anyMatch(JOBS::isAncestorOf)) {
+            return "the jobs are %s, and each has %s"
+                    .formatted(
+                            ofJobSettings(each -> each.getParent().subName(JOBS.getNumberOfElements())),
+                            ofJobSettings(each -> each.subName(each.getNumberOfElements() - 1)));
+        }
         boolean hasKind = kinds.stream()
                 .map(SettingNames::ofKind)
                 .anyMatch(kind ->
@@ -96,6 +120,15 @@ public final class UnknownSettings {
                 .map(kind -> isVariable ? inVariable(kind) : kind)
                 .sorted()
                 .collect(joining(", ", "there is no such kind; the kinds are ", ""));
+    }
+
+    private String ofJobSettings(UnaryOperator<ConfigurationPropertyName> part) {
+        return known.stream()
+                .filter(JOBS::isAncestorOf)
+                .map(part)
+                .map(Object::toString)
+                .distinct()
+                .collect(joining(", "));
     }
 
     private static String inVariable(String kind) {

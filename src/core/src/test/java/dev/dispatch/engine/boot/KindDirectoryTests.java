@@ -28,8 +28,8 @@ class KindDirectoryTests {
 
     @Test
     void kindIsLearnedOnlyFromAnInstanceThatMayAct() {
-        Description mails = new Description("mails", 1_000, 2_000);
-        KindDirectory old = start(new Description("devices", 1, 1));
+        Description mails = new Description("mails", 1_000, 2_000, 7, true);
+        KindDirectory old = start(new Description("devices", 1, 1, 1, false));
         start(mails);
 
         assertThat(old.refresh()).isFalse();

@@ -25,6 +25,9 @@ public final class MemberConfig {
     /** The attribute that lists the kinds of workers of an application. */
     public static final String KINDS = "kinds";
 
+    /** The attribute that lists the recurring jobs of an application. */
+    public static final String JOBS = "jobs";
+
     // Attributes that tell people about the instance of an application; centers have none
     public static final String HOST = "host";
     public static final String STARTED_AT = "startedAt";
@@ -32,7 +35,8 @@ public final class MemberConfig {
     public static final String DISPATCH_VERSION = "dispatchVersion";
 
     /** The attributes that can differ between members. */
-    public static final Set<String> INDIVIDUAL = Set.of(PROCESS, KINDS, HOST, STARTED_AT, VERSION, DISPATCH_VERSION);
+    public static final Set<String> INDIVIDUAL =
+            Set.of(PROCESS, KINDS, JOBS, HOST, STARTED_AT, VERSION, DISPATCH_VERSION);
 
     /** The attribute with the version of the protocol. */
     public static final String PROTOCOL_VERSION = "The protocol of this version";
