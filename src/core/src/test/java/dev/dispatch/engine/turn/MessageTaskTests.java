@@ -4,11 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.Reply;
+import dev.dispatch.engine.observation.TracePropagator;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.protocol.WorkerCommand.RescheduleWorkers;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.sql.StoreException;
@@ -17,15 +23,19 @@ import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Workers;
+import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -219,6 +229,58 @@ class MessageTaskTests {
 
         assertThat(loop.state()).isEqualTo("Ta");
         assertThat(loop.ada().nextTurnAt()).isEqualTo(Roster.NEVER);
+    }
+
+    @Test
+    void reviewReturnsToAWorkerThatWasHandlingAMessage() {
+        RosterAccess rosters = mock();
+        when(rosters.pages(0)).then(call -> Stream.of(List.of(loop.ada())));
+        when(rosters.sum(any()))
+                .then(call -> call.<Map<Integer, RescheduleWorkers>>getArgument(0)
+                        .values()
+                        .iterator()
+                        .next()
+                        .run(loop.roster));
+        ScheduleReview<String> review =
+                new ScheduleReview<>(loop.kind(), rosters, () -> Instant.ofEpochMilli(loop.now));
+        UUID self = UUID.randomUUID();
+        loop.onMessage = turn -> {
+            review.run(Set.of(0), self, List.of(self));
+            throw new MessageRejectedException("Closed");
+        };
+        loop.send("a");
+        loop.schedule = state -> Schedule.at(Instant.ofEpochMilli(loop.now + 5_000));
+        loop.start();
+
+        review.run(Set.of(0), self, List.of(self));
+
+        assertThat(loop.ada().nextTurnAt()).isEqualTo(loop.now + 5_000);
+    }
+
+    @Test
+    void traceOfTheSenderContinues() {
+        List<String> continued = new ArrayList<>();
+        TracePropagator traces = new TracePropagator() {
+            @Override
+            public String current() {
+                return "sender";
+            }
+
+            @Override
+            public void continueIn(String trace, Runnable action) {
+                continued.add(trace);
+                action.run();
+            }
+        };
+        ObservationRegistry registry = ObservationRegistry.create();
+        registry.observationConfig().observationHandler(context -> true);
+        TurnObserver observer = new TurnObserver("notes", () -> registry, traces);
+        loop.variant = kind -> new WorkerKind<>("notes", kind.worker(), kind.codec(), kind.settings(), observer)
+                .withMessages(kind.messages());
+        loop.send(loop.variant.apply(loop.kind()).newMessage("Ada", new LoopFixture.Note("a", null), loop.now, null));
+        loop.start();
+
+        assertThat(continued).containsExactly("sender");
     }
 
     @Test

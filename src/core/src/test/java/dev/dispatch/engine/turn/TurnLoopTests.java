@@ -113,7 +113,9 @@ class TurnLoopTests {
                 gates,
                 rate,
                 metrics,
-                mock());
+                mock(),
+                null,
+                NewsListener.NONE);
         loop.takeTurns();
         return loop;
     }
