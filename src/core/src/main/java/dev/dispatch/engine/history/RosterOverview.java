@@ -1,5 +1,6 @@
 package dev.dispatch.engine.history;
 
+import dev.dispatch.engine.mailbox.MailCount;
 import java.util.Collection;
 import java.util.List;
 
@@ -10,7 +11,14 @@ import java.util.List;
  */
 @SuppressWarnings("ArrayRecordComponent") // sent, never compared
 public record RosterOverview(
-        int workers, int paused, int running, int overdue, List<FailureGroup> causes, int[] activity) {
+        int workers,
+        int paused,
+        int running,
+        int overdue,
+        int gaveUp,
+        MailCount mail,
+        List<FailureGroup> causes,
+        int[] activity) {
     public long failing() {
         return causes.stream().mapToLong(FailureGroup::workers).sum();
     }

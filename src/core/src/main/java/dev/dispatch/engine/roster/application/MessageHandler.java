@@ -201,7 +201,7 @@ public final class MessageHandler {
     }
 
     /** A repeat must not bring back a worker that has ended. If another message waits, that message decides. */
-    private void undoCreation(int slot, long now) {
+    void undoCreation(int slot, long now) {
         Envelope next = workers.firstMessage(slot);
         if (next == null) {
             lifecycle.terminate(slot, workers.entry(slot), now);

@@ -4,6 +4,7 @@ import dev.dispatch.engine.history.Activity;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.history.RosterOverview;
+import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.WorkerEntry.Failure;
 import dev.dispatch.engine.table.BoundedLog;
@@ -64,10 +65,11 @@ final class RosterStatistics {
         return recentlyEnded.items();
     }
 
-    RosterOverview overview(long now) {
+    RosterOverview overview(MailCount mail, long now) {
         Activity withWaitingTurns = new Activity(activity.rows()); // a copy, because a query must change nothing
         List<FailureGroup> failing = new ArrayList<>();
         int paused = 0;
+        int gaveUp = 0;
         int overdue = 0;
         for (int slot = 0; slot < workers.size(); slot++) {
             WorkerEntry entry = workers.entryIfUnpacked(slot);
@@ -77,6 +79,7 @@ final class RosterStatistics {
                         new FailureGroup(last.cause(), 1, workers.name[slot], last.message(), last.since(), last.at()));
             }
             paused += entry != null && entry.paused() ? 1 : 0;
+            gaveUp += entry != null && entry.hasGivenUp() ? 1 : 0;
             if (workers.isOverdue(slot, now)) {
                 overdue++;
                 withWaitingTurns.recordWait(workers.dueSince(slot), now, true);
@@ -87,14 +90,17 @@ final class RosterStatistics {
                 paused,
                 workers.runningCount(),
                 overdue,
+                gaveUp,
+                mail,
                 FailureGroup.join(failing.stream()),
                 withWaitingTurns.rows());
     }
 
     /** Counts the workers and estimates the heap, which includes {@code otherBytes}. */
-    WorkerRoster.Count count(long otherBytes) {
+    WorkerRoster.Count count(MailCount mail, long otherBytes) {
         long failing = 0;
         long paused = 0;
+        long gaveUp = 0;
         long bytes = otherBytes
                 + recentlyEnded.bytes()
                 + (long) DETAIL_BYTES * traces.size()
@@ -103,12 +109,13 @@ final class RosterStatistics {
             WorkerEntry entry = workers.entry(slot);
             failing += entry.isFailing() ? 1 : 0;
             paused += entry.paused() ? 1 : 0;
+            gaveUp += entry.hasGivenUp() ? 1 : 0;
             bytes += heapBytes(workers.name[slot], entry.state());
             bytes += entry.failure() == null
                     ? 0
                     : DETAIL_BYTES + entry.failure().message().length();
         }
-        return new WorkerRoster.Count(workers.size(), failing, paused, bytes);
+        return new WorkerRoster.Count(workers.size(), failing, paused, gaveUp, mail, bytes);
     }
 
     static long heapBytes(String name, byte[] state) {

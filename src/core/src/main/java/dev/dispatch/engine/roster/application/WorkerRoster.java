@@ -1,6 +1,7 @@
 package dev.dispatch.engine.roster.application;
 
 import dev.dispatch.engine.history.RosterOverview;
+import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterSnapshot;
@@ -36,13 +37,18 @@ public final class WorkerRoster extends Roster {
     /** The turns of a worker are saved at most once in this period. */
     public static final long SAVE_PERIOD_MILLIS = 30_000;
 
-    /** The numbers of all, of failing and of paused workers, and the estimated heap for one replica of their rosters. */
-    public record Count(long workers, long failing, long paused, long bytes) {
-        public static final Count NONE = new Count(0, 0, 0, 0);
+    /** The numbers of workers and of their messages, and the estimated heap for one replica of their rosters. */
+    public record Count(long workers, long failing, long paused, long gaveUp, MailCount mail, long bytes) {
+        public static final Count NONE = new Count(0, 0, 0, 0, MailCount.NONE, 0);
 
         public Count plus(Count other) {
             return new Count(
-                    workers + other.workers, failing + other.failing, paused + other.paused, bytes + other.bytes);
+                    workers + other.workers,
+                    failing + other.failing,
+                    paused + other.paused,
+                    gaveUp + other.gaveUp,
+                    mail.plus(other.mail),
+                    bytes + other.bytes);
         }
     }
 
@@ -286,11 +292,11 @@ public final class WorkerRoster extends Roster {
     // Statistics
 
     public Count count() {
-        return statistics.count(bookkeepingBytes() + messages.heapBytes());
+        return statistics.count(mailOperations().count(), bookkeepingBytes() + messages.heapBytes());
     }
 
     public RosterOverview overview(long now) {
-        return statistics.overview(now);
+        return statistics.overview(mailOperations().count(), now);
     }
 
     /** The workers that ended last and whose names contain the search text, the oldest first. */
