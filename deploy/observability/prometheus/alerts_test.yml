@@ -249,3 +249,52 @@ tests:
               summary: The store of shop is away; calls return from memory, or are refused
       - alertname: CallsNotDurable
         eval_time: 5m
+
+  - name: messages and jobs fail until an operator retries them
+    interval: 1m
+    input_series:
+      - series: dispatch_workers_gave_up{job="shop", kind="accounts"}
+        values: 0 2x9 0x5
+      - series: dispatch_messages_oldest_seconds{job="shop", kind="accounts"}
+        values: 0 600x9 0x5
+      - series: dispatch_messages_oldest_seconds{job="shop", kind="mails"}
+        values: 20x16
+      - series: dispatch_messages_dead_letters{job="shop", instance="a", kind="accounts"}
+        values: 0 1x9 0x5
+      - series: dispatch_messages_dead_letters{job="shop", instance="b", kind="accounts"}
+        values: 0 2x9 0x5
+      - series: dispatch_recurring_skipped_total{job="shop", kind="recurring"}
+        values: 0 1x70
+    alert_rule_test:
+      - alertname: WorkersGaveUp
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: shop, kind: accounts}
+            exp_annotations:
+              summary: 2 workers of accounts have used up their attempts; retry them in the console
+      - alertname: WorkersGaveUp
+        eval_time: 13m
+      - alertname: MessagesWaiting
+        eval_time: 4m
+      - alertname: MessagesWaiting
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: shop, kind: accounts}
+            exp_annotations:
+              summary: A message for accounts has waited for 10m 0s
+      - alertname: DeadLetters
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: shop, kind: accounts}
+            exp_annotations:
+              summary: accounts has 3 dead letters; retry or discard them in the console
+      - alertname: DeadLetters
+        eval_time: 13m
+      - alertname: RecurringJobGaveUp
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: shop, kind: recurring}
+            exp_annotations:
+              summary: A recurring job of shop has used up its attempts, and waits for its next time
+      - alertname: RecurringJobGaveUp
+        eval_time: 65m

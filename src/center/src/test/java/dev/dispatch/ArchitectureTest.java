@@ -47,8 +47,8 @@ class ArchitectureTest {
     /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
     private static final List<String> BOTTOM_UP = List.of(
             "engine.table",
-            "engine.history",
             "engine.mailbox",
+            "engine.history",
             "engine.roster",
             "engine.roster.application",
             "engine.schedule",

@@ -1,10 +1,15 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.mailbox.MailCount;
+import dev.dispatch.engine.roster.application.TurnResult;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +26,15 @@ final class KindMetrics {
 
     private final Meters meters;
     private final String kind;
+    private final SharedScan<WorkerRoster.Count> scan;
 
     private final LongConsumer completed;
     private final LongConsumer failed;
     private final Runnable timeouts;
+    private final Runnable skipped;
+
+    /** Empty unless the kind receives messages. */
+    private final Map<TurnResult.Outcome, LongConsumer> messages = new EnumMap<>(TurnResult.Outcome.class);
 
     /** The greatest lateness in each of the last three windows, the present one first. */
     private final long[] windows = new long[3];
@@ -40,6 +50,7 @@ final class KindMetrics {
     KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
         this.meters = meters;
         this.kind = kind.name();
+        this.scan = new SharedScan<>(workers, System::nanoTime);
 
         this.completed = turns("completed");
         this.failed = turns("failed");
@@ -48,12 +59,37 @@ final class KindMetrics {
                 "Attempts that have ended here after their timeout, with any outcome",
                 "kind",
                 this.kind);
-        gauge("alive", "Workers that live here", () -> workers.get().workers());
-        gauge(
-                "failing",
-                "Workers here whose last attempt has failed",
-                () -> workers.get().failing());
-        gauge("paused", "Workers here that are paused", () -> workers.get().paused());
+        this.skipped = (kind.isRecurring() ? meters : Meters.NONE)
+                .counter(
+                        "dispatch.recurring.skipped",
+                        "Runs of recurring jobs that have used up their attempts here",
+                        "kind",
+                        this.kind);
+        if (kind.receives()) {
+            for (TurnResult.Outcome outcome : TurnResult.Outcome.values()) {
+                messages.put(outcome, messages(outcome));
+            }
+        }
+        scanned("dispatch.workers.alive", "Workers that live here", WorkerRoster.Count::workers);
+        scanned("dispatch.workers.failing", "Workers here whose last attempt has failed", WorkerRoster.Count::failing);
+        scanned("dispatch.workers.paused", "Workers here that are paused", WorkerRoster.Count::paused);
+        scanned(
+                "dispatch.workers.gave.up",
+                "Workers here that are paused because a turn has used up its attempts",
+                WorkerRoster.Count::gaveUp);
+        // For all kinds, because another version of the application may have sent messages
+        scanned(
+                "dispatch.messages.waiting",
+                "Messages in the mailboxes here",
+                count -> count.mail().waiting());
+        scanned(
+                "dispatch.messages.oldest.seconds",
+                "Age of the oldest message that is first in a mailbox here",
+                count -> ageSeconds(count.mail()));
+        scanned(
+                "dispatch.messages.dead.letters",
+                "Dead letters here",
+                count -> count.mail().deadLetters());
         gauge("running", "Turns that run here", () -> running);
         gauge(
                 "lateness.max.seconds",
@@ -63,6 +99,31 @@ final class KindMetrics {
 
     private void gauge(String name, String description, Supplier<Number> value) {
         meters.gauge("dispatch.workers." + name, description, null, value, "kind", kind);
+    }
+
+    private void scanned(String name, String description, Function<WorkerRoster.Count, Number> value) {
+        meters.gauge(name, description, null, () -> value.apply(scan.read(name)), "kind", kind);
+    }
+
+    private static double ageSeconds(MailCount mail) {
+        return Math.max(0, System.currentTimeMillis() - mail.oldestSentAt()) / 1e3;
+    }
+
+    private LongConsumer messages(TurnResult.Outcome outcome) {
+        String tag = switch (outcome) {
+            case COMPLETED, FINISHED -> "completed";
+            case DUPLICATE -> "duplicate";
+            case FAILED, OUT_OF_MEMORY -> "failed";
+            case GAVE_UP, SKIPPED -> "gave_up";
+            case POSTPONED -> "postponed";
+        };
+        return meters.timer(
+                "dispatch.messages.attempts",
+                "Attempts of messages that have ended here, with their duration",
+                "kind",
+                kind,
+                "outcome",
+                tag);
     }
 
     private LongConsumer turns(String outcome) {
@@ -81,7 +142,15 @@ final class KindMetrics {
     }
 
     void count(RunningTurn<?> turn, long now) {
-        (turn.result().isFailure() ? failed : completed).accept(turn.nanos());
+        TurnResult.Outcome outcome = turn.result().outcome();
+        if (turn.isMessage()) {
+            messages.getOrDefault(outcome, nanos -> {}).accept(turn.nanos());
+        } else if (outcome != TurnResult.Outcome.POSTPONED) {
+            (turn.result().isFailure() ? failed : completed).accept(turn.nanos());
+        }
+        if (outcome == TurnResult.Outcome.SKIPPED) {
+            skipped.run();
+        }
         maxLatenessSinceReport = Math.max(maxLatenessSinceReport, turn.lateness(now));
         if (turn.isTimedOut()) {
             timeouts.run();
