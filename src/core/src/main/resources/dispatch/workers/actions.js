@@ -1,7 +1,7 @@
 // Runs, pauses, resumes and terminates workers, and says what came of it
 import { pathOf, post } from "./api.js";
 import { $, enable, isEnabled, write } from "./dom.js";
-import { count, retention } from "./texts.js";
+import { count, nounOf, retention } from "./texts.js";
 
 const ACTIONS = {
   run: { verb: "Run", done: "Scheduled a turn for", consequence: "Their next turns are due at once. Paused workers are skipped." },
@@ -9,6 +9,11 @@ const ACTIONS = {
   resume: { verb: "Resume", done: "Resumed", consequence: "Workers that missed a turn take it at once." },
   terminate: { verb: "Terminate", done: "Terminated", consequence: "A terminated worker takes no more turns. This cannot be undone." },
 };
+
+/** To resume a worker that gave up is to retry its turn. */
+const RETRY = { verb: "Retry", done: "Retried", consequence: "They are resumed, and their turns get all their attempts again." };
+
+const wordsFor = (action, target) => (action === "resume" && target.gaveUp ? RETRY : ACTIONS[action]);
 
 let acting = false;
 
@@ -20,24 +25,19 @@ export function showActions(kind, target, refresh) {
   if (!target) return;
   for (const button of $("#actions").children) {
     const { action } = button.dataset;
-    write(button, target.label(ACTIONS[action].verb));
+    write(button, target.label(wordsFor(action, target).verb));
+    // The application would enlist a terminated job again
+    button.hidden = action === "terminate" && kind.recurring;
     enable(button, target.allows?.(action) ?? true);
     button.onclick = () => isEnabled(button) && act(kind, action, target).then(refresh);
   }
 }
 
-export async function act(kind, action, target) {
-  if (acting) return report("Another action is still under way.", "warning");
-  const { verb, done, consequence } = ACTIONS[action];
+export function act(kind, action, target) {
+  const { verb, done, consequence } = wordsFor(action, target);
   const ends = action === "terminate";
-  const question = `${verb} ${target.description}?`;
-  if ((ends || target.alwaysAsks) && !(await ask(question, ends ? `${consequence} ${retention(kind)}` : consequence, verb))) return;
-  acting = true;
-  report("Working…");
-  let isSent = false;
-  try {
-    if (ends) await target.requireNoMore?.();
-    isSent = true;
+  const messages = kind.receives ? " Waiting messages become dead letters." : "";
+  async function send() {
     let changed = 0;
     let skipped = 0;
     for (const body of target.bodies) {
@@ -46,12 +46,35 @@ export async function act(kind, action, target) {
       skipped += skippedPaused;
     }
     if (ends) target.terminated?.();
-    let reason = changed ? "" : " They have ended, or no longer match.";
-    if (skipped) reason = ` Skipped ${count(skipped, "paused worker")}. Resume ${skipped === 1 ? "it" : "them"} first.`;
-    report(`${done} ${count(changed, "worker")}.${reason}`, reason ? "warning" : "success");
+    let warning = changed ? "" : "They have ended, or no longer match.";
+    if (skipped) warning = `Skipped ${count(skipped, `paused ${nounOf(kind)}`)}. Resume ${skipped === 1 ? "it" : "them"} first.`;
+    return [`${done} ${count(changed, nounOf(kind))}.`, warning];
+  }
+  return perform({
+    verb,
+    description: target.description,
+    consequence: ends ? `${consequence}${messages} ${retention(kind)}` : target.alwaysAsks && consequence,
+    subjects: `${nounOf(kind)}s`,
+    check: ends ? target.requireNoMore : undefined,
+    send,
+  });
+}
+
+/** Runs one action at a time. An action with a consequence asks first. `send` returns what it has done, and a warning that may be empty. */
+export async function perform({ verb, description, consequence, subjects, check, send }) {
+  if (acting) return report("Another action is still under way.", "warning");
+  if (consequence && !(await ask(`${verb} ${description}?`, consequence, verb))) return;
+  acting = true;
+  report("Working…");
+  let isSent = false;
+  try {
+    await check?.();
+    isSent = true;
+    const [done, warning] = await send();
+    report(`${done} ${warning}`.trim(), warning ? "warning" : "success");
   } catch (problem) {
-    const doubt = isSent && (problem.status === 0 || problem.status >= 500) ? " Some workers may have changed." : "";
-    report(`Could not ${action} ${target.description}. ${problem.message}${doubt}`, "failure");
+    const doubt = isSent && (problem.status === 0 || problem.status >= 500) ? ` Some ${subjects} may have changed.` : "";
+    report(`Could not ${verb.toLowerCase()} ${description}. ${problem.message}${doubt}`, "failure");
   }
   acting = false;
 }

@@ -1,22 +1,24 @@
-// The page of a kind: its charts, its failures by cause, and its list
+// The page of a kind: its charts, its failures by cause, its dead letters, and its list
 import { act } from "./actions.js";
 import { get, kindUrl, workerUrl } from "./api.js";
 import { showCharts } from "./charts.js";
 import { $, reconcile, write } from "./dom.js";
 import { workerList } from "./list.js";
-import { ago, count, number } from "./texts.js";
+import { messageList } from "./messages.js";
+import { ago, count, nounOf, number } from "./texts.js";
 
 /** A search that is being typed needs no new charts. */
 const KEEP_MILLIS = 1_000;
 
 export function kindPage(kindName, refresh) {
   const loadList = workerList(kindName, refresh);
+  const loadDeadLetters = messageList("dead-letters", kindName, undefined, refresh);
 
   function showCauses(kind, causes) {
     const listed = new URLSearchParams(location.search).get("cause");
     const grouped = causes.reduce((total, { workers }) => total + workers, 0);
     $("#causes").hidden = !causes.length;
-    write($("#causes .note"), `${count(grouped, "worker")} of ${number(kind.workers)}`);
+    write($("#causes .note"), `${count(grouped, nounOf(kind))} of ${number(kind.workers)}`);
     reconcile($("#causes ul"), causes.map((each) => ({ ...each, name: each.cause })), (item, group) => {
       const { cause, workers, message, worker, since, lastAt } = group;
       $(".group", item).href = kindUrl(kindName, { status: "failing", cause });
@@ -32,10 +34,15 @@ export function kindPage(kindName, refresh) {
   }
 
   return async (kind) => {
-    const [{ minutes, causes }, showList] = await Promise.all([get(`kinds/${encodeURIComponent(kindName)}`, KEEP_MILLIS), loadList(kind)]);
+    const [{ minutes, causes }, showDeadLetters, showList] = await Promise.all([
+      get(`kinds/${encodeURIComponent(kindName)}`, KEEP_MILLIS),
+      loadDeadLetters(!kind.deadLetters),
+      loadList(kind),
+    ]);
     return () => {
       showCharts(minutes);
       showCauses(kind, causes);
+      showDeadLetters();
       showList();
     };
   };

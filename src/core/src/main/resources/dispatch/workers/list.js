@@ -2,7 +2,7 @@
 import { report, showActions } from "./actions.js";
 import { Problem, get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
 import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
-import { TONES, count, end, nextTurn, number, past, retention, summary } from "./texts.js";
+import { TONES, count, end, hasMail, hasSkipped, nextTurn, nounOf, number, past, retention, summary, workersWith } from "./texts.js";
 
 const DEFAULTS = { status: "", cause: "", search: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
@@ -12,6 +12,8 @@ const MAX_NAMES = 500;
 const MAX_ENDED = 10_000;
 /** A list of ended workers is a query of the application's database, so it is refreshed less often. */
 const ENDED_MILLIS = 15_000;
+/** The statuses that are not adjectives. */
+const CLAUSES = { "gave-up": "that gave up", "has-messages": "with messages" };
 
 /** The filter, order and page, which the URL keeps. */
 function view() {
@@ -51,6 +53,7 @@ export function workerList(kindName, refresh) {
     shown = { kind, filter, ended, total: page.totalElements, page: page.number };
     $("#list").hidden = false;
     showFilter();
+    write($("#living thead .state"), kind.recurring ? "Schedule" : "State");
     $("#living").hidden = ended || !shown.total;
     $("#ended").hidden = !ended || !shown.total;
     reconcile($("#living tbody"), ended ? [] : content, updateLiving);
@@ -76,10 +79,11 @@ export function workerList(kindName, refresh) {
     const { kind, filter, ended, total } = shown;
     for (const link of $("#filters").children) {
       const { status } = link.dataset;
-      const workers = kind[status || "workers"];
+      const workers = workersWith(kind, status);
+      link.hidden = (status === "has-messages" && !hasMail(kind)) || (status === "gave-up" && kind.recurring);
       link.href = urlWith({ status, cause: "", page: 0 });
       link.ariaCurrent = status === filter.status ? "true" : null;
-      write($("span", link), status === "ended" ? "" : number(workers), workers && TONES[status]);
+      write($("span", link), workers === undefined ? "" : number(workers), workers && TONES[status]);
     }
     write($("#matching"), (ended && total >= MAX_ENDED ? "At least " : "") + description());
     write($("#scope"), !ended ? "" : filter.status ? retention(kind) : "No living worker matches.");
@@ -93,27 +97,30 @@ export function workerList(kindName, refresh) {
 
   /** Such as: 12 failing workers matching “eu”. */
   function description() {
-    const { filter, ended, total } = shown;
-    const workers = count(total, `${ended ? "ended" : filter.status} worker`.trim());
+    const { kind, filter, ended, total } = shown;
+    const status = ended ? "ended" : filter.status;
+    const workers = CLAUSES[status] ? `${count(total, nounOf(kind))} ${CLAUSES[status]}` : count(total, `${status} ${nounOf(kind)}`.trim());
     return workers + (filter.cause && !ended ? " with this cause" : "") + (filter.search && ` matching “${filter.search}”`);
   }
 
-  function updateRow(row, { name, state }) {
+  function updateRow(row, { name, state, job }) {
     $("a", row).href = workerUrl(kindName, name);
     write($("a", row), name);
-    write($("code", row), summary(state));
+    write($("code", row), job?.schedule ?? summary(state));
   }
 
   function updateLiving(row, worker) {
-    const next = nextTurn(worker, shown.kind.timeoutMillis);
+    const next = nextTurn(worker, shown.kind);
+    const hasFailed = worker.failures > 0 || hasSkipped(worker);
     updateRow(row, worker);
     $("input", row).ariaLabel = `Select ${worker.name}`;
-    row.classList.toggle("failing", worker.failures > 0);
+    row.classList.toggle("failing", hasFailed);
     write($(".host", row), worker.instance);
-    write($(".next", row), next.text, next.tone);
+    write($(".next span", row), next.text, next.tone);
+    write($(".next small", row), worker.messages ? count(worker.messages, "message") : "");
     $(".next", row).title = next.note ?? "";
     write($(".outcome strong", row), worker.failures ? `${number(worker.failures)}×` : "");
-    write($(".outcome span", row), worker.failures ? worker.lastFailure.message : "");
+    write($(".outcome span", row), hasFailed ? worker.lastFailure.message : "");
   }
 
   function updateEnded(row, worker) {
@@ -140,7 +147,8 @@ export function workerList(kindName, refresh) {
     for (let from = 0; from < names.length; from += MAX_NAMES) bodies.push({ names: names.slice(from, from + MAX_NAMES) });
     return {
       label: (verb) => `${verb} selected`,
-      description: count(names.length, "selected worker"),
+      description: count(names.length, `selected ${nounOf(shown.kind)}`),
+      gaveUp: shown.filter.status === "gave-up",
       bodies,
       terminated: () => names.forEach((name) => selected.delete(name)),
     };
@@ -153,9 +161,10 @@ export function workerList(kindName, refresh) {
       label: (verb) => `${verb} all ${number(total)}${conditions.length ? " matching" : ""}`,
       description: (conditions.length ? "" : "all ") + description(),
       bodies: [conditions.length ? Object.fromEntries(conditions) : { all: true }],
-      // Other workers run by the time of the call
-      allows: (action) => total > 0 && !(action === "terminate" && filter.status === "running"),
+      // Other workers run or have messages by the time of the call
+      allows: (action) => total > 0 && !(action === "terminate" && ["running", "has-messages"].includes(filter.status)),
       alwaysAsks: true,
+      gaveUp: filter.status === "gave-up",
       // An outage that begins while the dialog is open must not end all workers
       async requireNoMore() {
         const present = (filter.status || filter.cause) && (await get(pathOf(kindName) + queryOf({ ...filter, size: 1 }))).page.totalElements;

@@ -2,23 +2,38 @@
 import { report } from "./actions.js";
 import { kindUrl, post } from "./api.js";
 import { $, $$, reconcile, write } from "./dom.js";
-import { TONES, ago, capital, count, duration, number } from "./texts.js";
+import { TONES, ago, capital, count, duration, hasMail, number, workersWith } from "./texts.js";
 
 export function showKinds(kinds) {
   $("#overview").hidden = false;
+  $("#overview").classList.toggle("without-mail", !kinds.some(hasMail));
   reconcile($("#overview tbody"), kinds, (row, kind) => {
     $("a", row).href = kindUrl(kind.name);
     write($("a", row), kind.name);
     for (const link of $$("[data-status]", row)) {
       const { status } = link.dataset;
-      const workers = kind[status || "workers"];
+      const workers = workersWith(kind, status);
       const text = status !== "ended" ? number(workers) : kind.keepEndedMillis ? `Up to ${duration(kind.keepEndedMillis)}` : "Not kept";
       link.href = kindUrl(kind.name, { status });
       link.ariaLabel = `${text} ${status || "workers"} in ${kind.name}`;
       link.classList.toggle("note", workers === 0);
       write(link, text, workers && TONES[status]);
     }
+    showMail(row, kind);
   });
+}
+
+function showMail(row, kind) {
+  const show = (link, total, noun, url, tone) => {
+    link.hidden = !hasMail(kind);
+    link.href = url;
+    link.ariaLabel = `${count(total, noun)} in ${kind.name}`;
+    link.classList.toggle("note", total === 0);
+    write(link, number(total), total && tone);
+  };
+  show($(".waiting a", row), kind.messages, "waiting message", kindUrl(kind.name, { status: "has-messages" }));
+  show($(".dead a", row), kind.deadLetters, "dead letter", `${kindUrl(kind.name)}#dead-letters`, "failure");
+  write($(".waiting small", row), kind.oldestMessageAt ? `oldest sent ${ago(kind.oldestMessageAt)}` : "");
 }
 
 /** On each page: why this instance may not act, and which instances cannot use the store. */

@@ -24,15 +24,32 @@ export const clock = (instant) => new Date(instant).toLocaleTimeString("en", { t
 
 export const ago = (instant) => `${roughly(since(instant))} ago`;
 
+export const fromNow = (instant) => (since(instant) >= 0 ? "now" : `in ${roughly(-since(instant))}`);
+
 export const past = (instant) => `${time(instant)} (${ago(instant)})`;
 
 export const capital = (text) => text[0].toUpperCase() + text.slice(1).toLowerCase();
 
+export const shortened = (text) => (text.length > 300 ? `${text.slice(0, 300)}…` : text);
+
+export const nounOf = (kind) => (kind.recurring ? "job" : "worker");
+
+/** The number of a kind's workers with a status; undefined if the API does not count them. */
+export const workersWith = (kind, status) => kind[status === "gave-up" ? "gaveUp" : status || "workers"];
+
+/** A kind that no longer receives messages may still have some. */
+export const hasMail = (kind) => kind.receives || kind.messages > 0 || kind.deadLetters > 0;
+
+/** A recurring job that has used up its attempts is not failing, because it waits for its next time. */
+export const hasSkipped = ({ lastOutcome, failures }) => lastOutcome?.succeeded === false && !failures;
+
 /** The tone of each filter, outcome and end that has one. */
 export const TONES = {
   failing: "failure",
+  "gave-up": "failure",
   overdue: "warning",
   completed: "success",
+  received: "success",
   finished: "success",
   failed: "failure",
   lost: "warning",
@@ -46,33 +63,35 @@ export const retention = ({ keepEndedMillis }) =>
   keepEndedMillis ? `Ended workers stay findable for up to ${duration(keepEndedMillis)}.` : "This kind keeps no ended workers.";
 
 /** Says what a worker does next; the tone is a CSS class. */
-export function nextTurn({ runningSince, paused, nextTurnAt }, timeoutMillis) {
+export function nextTurn({ runningSince, receiving, paused, gaveUp, nextTurnAt, job }, kind) {
+  const { timeoutMillis } = job ?? kind;
   if (runningSince) {
     const running = since(runningSince);
     const then = paused ? ", then paused" : "";
     return running > timeoutMillis + MARGIN_MILLIS
-      ? { text: `stuck for ${roughly(running)}${then}`, tone: "failure", note: `the timeout is ${duration(timeoutMillis)}` }
-      : { text: `running${running < 2_000 ? "" : ` for ${duration(running)}`}${then}` };
+      ? { text: `stuck${receiving ? ` in ${receiving}` : ""} for ${roughly(running)}${then}`, tone: "failure", note: `the timeout is ${duration(timeoutMillis)}` }
+      : { text: `${receiving ? `handling ${receiving}` : "running"}${running < 2_000 ? "" : ` for ${duration(running)}`}${then}` };
   }
+  if (gaveUp) return { text: "gave up", tone: "failure", note: "paused until it is retried" };
   if (paused) return { text: "paused", tone: "warning" };
   if (!nextTurnAt) return { text: "idle", note: "no turn is scheduled" };
   const late = since(nextTurnAt);
   const note = time(nextTurnAt);
   if (late > MARGIN_MILLIS) return { text: `${roughly(late)} late`, tone: "warning", note };
-  return { text: late >= 0 ? "now" : `in ${roughly(-late)}`, note };
+  return { text: fromNow(nextTurnAt), note };
 }
 
 export function lastOutcome({ lastOutcome, failures }) {
   if (!lastOutcome) return "No turn has ended yet";
   const took = duration(lastOutcome.durationMillis);
-  return lastOutcome.succeeded ? `Succeeded in ${took}` : `Failed after ${took} (attempt ${number(failures)})`;
+  return lastOutcome.succeeded ? `Succeeded in ${took}` : `Failed after ${took} (${failures ? `attempt ${number(failures)}` : "gave up"})`;
 }
 
 /** A state in one line, without the punctuation of its outer object. */
 export function summary(state) {
   const json = JSON.stringify(state);
   const text = json.startsWith('{"') ? Object.entries(state).map(([key, value]) => `${key}: ${JSON.stringify(value)}`).join(", ") : json;
-  return text.length > 300 ? `${text.slice(0, 300)}…` : text;
+  return shortened(text);
 }
 
 /** Indents JSON as text, so that numbers and the order of fields stay as they are. Other text is returned unchanged. */

@@ -3,10 +3,13 @@ import { showActions } from "./actions.js";
 import { get, kindUrl, pathOf } from "./api.js";
 import { $, reconcile, write } from "./dom.js";
 import { stateEditor } from "./editor.js";
-import { TONES, capital, count, duration, end, lastOutcome, nextTurn, number, past, retention, time } from "./texts.js";
+import { messageList } from "./messages.js";
+import { TONES, capital, count, duration, end, hasSkipped, lastOutcome, nextTurn, number, past, retention, time } from "./texts.js";
 
 export function workerPage(kindName, name, refresh) {
   const showState = stateEditor(kindName, name, refresh);
+  const loadMailbox = messageList("messages", kindName, name, refresh);
+  const loadDeadLetters = messageList("dead-letters", kindName, name, refresh);
 
   function show(kind, worker) {
     const isEditing = showState(worker);
@@ -17,9 +20,11 @@ export function workerPage(kindName, name, refresh) {
       label: (verb) => (verb === "Run" ? "Run now" : verb),
       description: `“${name}”`,
       bodies: [{ names: [name] }],
+      gaveUp: worker.gaveUp,
       allows: (action) => action === "terminate" || worker.paused === (action === "resume"),
     }, refresh);
     if (!worker) return;
+    $("#state-card").hidden = kind.recurring;
     showDetails(kind, worker);
     showFailure(worker);
     showAttempts(worker.attempts);
@@ -37,45 +42,63 @@ export function workerPage(kindName, name, refresh) {
   }
 
   $("#heading").append($("#actions"));
+  $("#worker").after($("#dead-letters")); // not inside, because dead letters can outlive their worker
   const path = pathOf(kindName, name);
   return async (kind) => {
     const worker = await get(`${path}${path.includes("?") ? "&" : "?"}ended=true`).catch((problem) => {
       if (problem.status !== 404) throw problem;
     });
-    return () => show(kind, worker);
+    const [showMailbox, showDeadLetters] = await Promise.all([loadMailbox(!worker?.messages), loadDeadLetters(kind.recurring)]);
+    return () => {
+      show(kind, worker);
+      showMailbox(kind.receives && !worker?.ended);
+      showDeadLetters();
+    };
   };
 }
 
 function status(worker) {
   if (!worker) return [""];
   if (worker.ended) return end(worker.ended);
+  if (worker.gaveUp) return ["Gave up", "failure"];
   if (worker.paused) return ["Paused", "warning"];
+  if (hasSkipped(worker)) return ["Last run failed", "failure"];
   return worker.failures ? ["Failing", "failure"] : ["Active", "success"];
 }
 
 function showDetails(kind, worker) {
-  const { ended } = worker;
-  const next = ended ? { text: "" } : nextTurn(worker, kind.timeoutMillis);
+  const { ended, receiving } = worker;
+  const showNext = (element, subject) => {
+    const { text, note, tone } = subject ? nextTurn(subject, kind) : { text: "" };
+    write(element, note ? `${text} (${note})` : text, tone);
+  };
   write($("#ended-at"), ended ? past(ended.at) : "");
-  write($("#schedule"), worker.schedule ?? "");
-  write($("#next-turn"), next.note ? `${next.text} (${next.note})` : next.text, next.tone);
+  write($("#schedule"), worker.job?.schedule ?? worker.schedule ?? "");
+  showNext($("#receiving"), receiving && worker);
+  showNext($("#next-turn"), !ended && (receiving ? { ...worker, runningSince: null } : worker));
   write($("#last-outcome"), lastOutcome(worker), worker.lastOutcome && (worker.lastOutcome.succeeded ? "success" : "failure"));
   write($("#turns"), count(worker.turns, "turn"));
   write($("#host"), worker.instance ?? "");
   write($("#enlisted"), past(worker.enlistedAt));
 }
 
+function details({ outcome, message, count: streak }) {
+  if (outcome === "lost") return "Its instance ended";
+  if (!message) return streak > 1 ? `The last of ${number(streak)} turns that succeeded in a row` : "";
+  const dropped = outcome === "duplicate" ? ": dropped, because its idempotency key was used" : "";
+  return message + dropped + (streak > 1 ? ` (the last of ${number(streak)} in a row)` : "");
+}
+
 function showAttempts(attempts) {
   $("#attempts").hidden = !attempts.length;
   $("#attempts").classList.toggle("untraced", !attempts.some((attempt) => attempt.traceId));
   reconcile($("#attempts tbody"), attempts.map((each, index) => ({ ...each, name: String(index) })), (row, attempt) => {
-    const { at, outcome, durationMillis, host, message, traceId, traceUrl } = attempt;
-    const streak = attempt.count > 1 ? `The last of ${number(attempt.count)} turns that succeeded in a row` : "";
+    const { at, outcome, durationMillis, host, traceId, traceUrl } = attempt;
     write($(".when", row), time(at));
     write($(".badge", row), capital(outcome), TONES[outcome]);
     write($(".took", row), outcome === "lost" ? "" : duration(durationMillis));
     write($(".host", row), host ?? "");
-    write($(".message", row), message ?? (outcome === "lost" ? "Its instance ended" : streak));
+    write($(".message", row), details(attempt));
     const link = $("a", row);
     const isLink = /^https?:\/\//i.test(traceUrl);
     write(link, isLink ? "Open trace" : (traceId ?? ""));

@@ -5,6 +5,7 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MaxSizePolicy;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
+import dev.dispatch.engine.console.ConsoleTypes;
 import dev.dispatch.engine.membership.PeerQuery;
 import dev.dispatch.engine.outbox.OutboxTypes;
 import dev.dispatch.engine.registry.Rosters;
@@ -44,6 +45,7 @@ class EngineConfiguration {
             CompactType.register(config, ProtocolTypes.ofWorkers());
             PeerQuery.configure(config);
             CompactType.register(config, OutboxTypes.all());
+            CompactType.register(config, ConsoleTypes.all());
             KindDirectory.configure(config);
             Acknowledgments.configure(config);
         };

@@ -18,22 +18,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.MediaType;
 import org.springframework.util.Assert;
 import org.springframework.web.server.ResponseStatusException;
-import org.springframework.web.servlet.function.RequestPredicates;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
-import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /** The API by which people change workers. Each change is logged. */
 record ActionsController(KindLookup kinds) {
     private static final int MAX_BODY_BYTES = 512 * 1_024;
-    private static final int LOGGED_NAMES = 20;
     private static final Set<String> CRITERIA = Set.of("search", "status", "cause");
     private static final Map<String, String> PAST_TENSE =
             Map.of("run", "ran", "pause", "paused", "resume", "resumed", "terminate", "terminated");
@@ -67,7 +62,7 @@ record ActionsController(KindLookup kinds) {
     ServerResponse applyAction(ServerRequest request) throws IOException {
         Http.parameters(request);
         KindClient<?> kind = kinds.of(request);
-        WorkerSelection selection = selection(body(request, MAX_BODY_BYTES));
+        WorkerSelection selection = selection(Http.body(request, MAX_BODY_BYTES));
         String action = request.pathVariable("action");
         // Counted first, because the turns change which workers match
         int paused =
@@ -86,7 +81,7 @@ record ActionsController(KindLookup kinds) {
     private static int change(ServerRequest request, KindClient<?> kind, String action, WorkerSelection selection) {
         UUID command = UUID.randomUUID();
         long now = System.currentTimeMillis();
-        String subject = kind.kind().name() + ": " + describe(selection);
+        String subject = kind.kind().name() + ": " + AuditLog.describe(selection);
         try {
             int changed = action.equals("terminate")
                     ? kind.rosters().terminate(command, selection, now)
@@ -109,21 +104,6 @@ record ActionsController(KindLookup kinds) {
         }
     }
 
-    private static String describe(WorkerSelection selection) {
-        List<String> names = selection.names();
-        String search = selection.search();
-        WorkerQuery.Filter filter = selection.filter();
-        if (search == null) {
-            return names.stream()
-                    .limit(LOGGED_NAMES)
-                    .collect(Collectors.joining("', '", "'", names.size() > LOGGED_NAMES ? "', …" : "'"));
-        }
-        return "all"
-                + (filter == null ? "" : " " + filter.condition().name().toLowerCase(Locale.ROOT))
-                + (filter == null || filter.cause() == 0 ? "" : " with the cause " + KindLookup.id(filter.cause()))
-                + (search.isEmpty() ? "" : " matching '" + search + "'");
-    }
-
     /** Replaces a state, unless it has changed since the person read it. */
     ServerResponse edit(ServerRequest request) throws IOException {
         Http.parameters(request);
@@ -135,7 +115,7 @@ record ActionsController(KindLookup kinds) {
                             .formatted(kind.kind().name()));
         }
         // The body can be larger than the state, because the state is indented, and escaped as a string
-        JsonNode body = body(
+        JsonNode body = Http.body(
                 request,
                 MAX_BODY_BYTES + 4 * Math.min(kind.kind().settings().maxState().toBytes(), 1 << 26));
         Assert.isTrue(
@@ -175,23 +155,6 @@ record ActionsController(KindLookup kinds) {
         } catch (WorkersUnavailableException e) {
             AuditLog.log(request, "may have " + change);
             throw e;
-        }
-    }
-
-    private static JsonNode body(ServerRequest request, long maxBytes) throws IOException {
-        // Other sites cannot send JSON without a CORS preflight
-        if (!RequestPredicates.contentType(MediaType.APPLICATION_JSON).test(request)) {
-            throw new ResponseStatusException(
-                    HttpStatus.UNSUPPORTED_MEDIA_TYPE, "Set the Content-Type to application/json.");
-        }
-        byte[] body = request.servletRequest().getInputStream().readNBytes((int) maxBytes + 1);
-        if (body.length > maxBytes) {
-            throw new ResponseStatusException(HttpStatus.CONTENT_TOO_LARGE, "The body is too large");
-        }
-        try {
-            return Http.JSON.readTree(body);
-        } catch (JacksonException e) {
-            throw new IllegalArgumentException("The body is not valid JSON, or repeats a field", e);
         }
     }
 

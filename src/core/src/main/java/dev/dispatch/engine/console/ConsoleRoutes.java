@@ -56,6 +56,8 @@ public record ConsoleRoutes(
         KindsController kindsApi = new KindsController(kinds);
         WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
         ActionsController actions = new ActionsController(kinds);
+        MessagesController messages = new MessagesController(kinds);
+        MessageActionsController messageActions = new MessageActionsController(kinds);
         InstancesController instancesApi = new InstancesController(instances, overview);
         String api = root + "/api/workers";
 
@@ -69,6 +71,10 @@ public record ConsoleRoutes(
                         root + "/api/{collection:instances|centers}/{id}/{action:drain|resume}",
                         instancesApi::drainOrResume)
                 .GET(root + "/api/kinds/{kind}", kindsApi::find)
+                .GET(root + "/api/kinds/{kind}/messages", messages::mailbox)
+                .GET(root + "/api/kinds/{kind}/dead-letters", messages::deadLetters)
+                .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/retry", messageActions::retry)
+                .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/discard", messageActions::discard)
                 .GET(root + "/api/outbox", new OutboxController(store)::list)
                 .GET(api, kindsApi::list)
                 .GET(kind, workers::list)

@@ -3,14 +3,20 @@ package dev.dispatch.engine.console;
 import static org.springframework.http.HttpStatus.NOT_FOUND;
 
 import dev.dispatch.engine.registry.PageRequest;
+import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.RequestPredicates;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Reads requests and writes answers without the application's message converters and error pages. */
@@ -29,6 +35,28 @@ final class Http {
     /** See {@link PageRequest#parameters}. */
     static Map<String, String> parameters(ServerRequest request, String... known) {
         return PageRequest.parameters(request.servletRequest().getQueryString(), List.of(known));
+    }
+
+    static JsonNode body(ServerRequest request, long maxBytes) throws IOException {
+        // Other sites cannot send JSON without a CORS preflight
+        if (!RequestPredicates.contentType(MediaType.APPLICATION_JSON).test(request)) {
+            throw new ResponseStatusException(
+                    HttpStatus.UNSUPPORTED_MEDIA_TYPE, "Set the Content-Type to application/json.");
+        }
+        byte[] body = request.servletRequest().getInputStream().readNBytes((int) maxBytes + 1);
+        if (body.length > maxBytes) {
+            throw new ResponseStatusException(HttpStatus.CONTENT_TOO_LARGE, "The body is too large");
+        }
+        try {
+            return Http.JSON.readTree(body);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException("The body is not valid JSON, or repeats a field", e);
+        }
+    }
+
+    /** How the API spells a constant, such as {@code gave-up}. */
+    static String text(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     static ServerResponse noRoute(ServerRequest request) {

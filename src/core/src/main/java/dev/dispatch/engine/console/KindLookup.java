@@ -58,14 +58,17 @@ public record KindLookup(
             return null;
         }
         Assert.isTrue(
-                status == null || status.matches("failing|running|overdue|paused"),
-                "status must be failing, running, overdue or paused, or ended in a list; not '" + status + "'");
+                status == null || status.matches("failing|running|overdue|paused|gave-up|has-messages"),
+                "status must be failing, running, overdue, paused, gave-up or has-messages, or ended in a list; not '"
+                        + status + "'");
         Assert.isTrue(cause == null || status == null || status.equals("failing"), "Only failing workers have a cause");
         Assert.isTrue(
                 cause == null || cause.matches("(?!0{16})[0-9a-f]{16}"),
                 "cause must be that of a group of failures, not '" + cause + "'");
         return new WorkerQuery.Filter(
-                status == null ? Condition.FAILING : Condition.valueOf(status.toUpperCase(Locale.ROOT)),
+                status == null
+                        ? Condition.FAILING
+                        : Condition.valueOf(status.toUpperCase(Locale.ROOT).replace('-', '_')),
                 cause == null ? 0 : HexFormat.fromHexDigitsToLong(cause),
                 System.currentTimeMillis());
     }

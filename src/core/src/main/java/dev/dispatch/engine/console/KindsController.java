@@ -4,6 +4,7 @@ import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.history.Activity;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.RosterOverview;
+import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.turn.WorkerSettings;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.function.ServerRequest;
 import org.springframework.web.servlet.function.ServerResponse;
 
@@ -21,6 +23,10 @@ record KindsController(KindLookup kinds) {
      *
      * @param missingAt the instances that own a share of the workers, but lack the Worker bean
      * @param stranded the number of workers at these instances
+     * @param gaveUp the workers that are paused because a turn has used up its attempts
+     * @param oldestMessageAt when the oldest waiting message was sent; null if none waits
+     * @param receives whether this instance has a Receiver bean for the kind
+     * @param recurring whether the workers are this instance's recurring jobs
      */
     record KindResource(
             String name,
@@ -32,7 +38,13 @@ record KindsController(KindLookup kinds) {
             long overdue,
             long keepEndedMillis,
             List<String> missingAt,
-            long stranded) {}
+            long stranded,
+            long gaveUp,
+            long messages,
+            @Nullable Instant oldestMessageAt,
+            long deadLetters,
+            boolean receives,
+            boolean recurring) {}
 
     record SurveyResource(List<Activity.Minute> minutes, List<Cause> causes) {
         record Cause(String cause, long workers, String message, String worker, Instant since, Instant lastAt) {
@@ -58,6 +70,7 @@ record KindsController(KindLookup kinds) {
         Collection<RosterOverview> rosters = byKey.values();
         Map<Integer, String> stranded = kinds.stranded().apply(client.kind().name());
         WorkerSettings settings = client.kind().settings();
+        MailCount mail = rosters.stream().map(RosterOverview::mail).reduce(MailCount.NONE, MailCount::plus);
         return new KindResource(
                 client.kind().name(),
                 rosters.stream().mapToLong(RosterOverview::workers).sum(),
@@ -71,7 +84,13 @@ record KindsController(KindLookup kinds) {
                 byKey.entrySet().stream()
                         .filter(roster -> stranded.containsKey(roster.getKey()))
                         .mapToLong(roster -> roster.getValue().workers())
-                        .sum());
+                        .sum(),
+                rosters.stream().mapToLong(RosterOverview::gaveUp).sum(),
+                mail.waiting(),
+                mail.waiting() == 0 ? null : Instant.ofEpochMilli(mail.oldestSentAt()),
+                mail.deadLetters(),
+                client.kind().receives(),
+                client.kind().isRecurring());
     }
 
     ServerResponse find(ServerRequest request) {

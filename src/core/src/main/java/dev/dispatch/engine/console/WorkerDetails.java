@@ -9,7 +9,6 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +47,7 @@ record WorkerDetails(
                     Instant.ofEpochMilli(line.at()),
                     line.tookMillis(),
                     line.host(),
-                    line.outcome().name().toLowerCase(Locale.ROOT),
+                    Http.text(line.outcome()),
                     line.count(),
                     line.message(),
                     trace,

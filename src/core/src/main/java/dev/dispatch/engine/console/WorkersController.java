@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 import org.springframework.web.servlet.function.ServerRequest;
@@ -31,9 +30,7 @@ record WorkersController(
         Supplier<Optional<WorkerStore>> store,
         Supplier<Instances> instances,
         @Nullable String traceUrl) {
-    record PageResource(List<WorkerResource> content, Page page) {
-        record Page(int size, int number, long totalElements, long totalPages) {}
-    }
+    record PageResource(List<WorkerResource> content, PageMetadata page) {}
 
     ServerResponse list(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
@@ -44,16 +41,15 @@ record WorkersController(
                     !parameters.containsKey("sort") && !parameters.containsKey("cause"),
                     "Ended workers have no sort and no cause; the latest come first");
             Roster.Slice ended = new EndedWorkers(kind, store.get()).page(page);
-            return json(page, ended.workers().stream().map(WorkerResource::ofEnded), ended.matching());
+            return json(
+                    page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching());
         }
         WorkerPage living = kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause")));
-        return json(page, living.content().stream().map(this::resource), living.totalElements());
+        return json(page, resources(kind, living.content()), living.totalElements());
     }
 
-    private static ServerResponse json(PageRequest page, Stream<WorkerResource> workers, long total) {
-        long pages = (total + page.size() - 1) / page.size();
-        return Http.json(
-                new PageResource(workers.toList(), new PageResource.Page(page.size(), page.page(), total, pages)));
+    private static ServerResponse json(PageRequest page, List<WorkerResource> workers, long total) {
+        return Http.json(new PageResource(workers, PageMetadata.of(page, total)));
     }
 
     /**
@@ -70,13 +66,22 @@ record WorkersController(
         WorkerSnapshot worker = Optional.ofNullable(kind.rosters().lookUp(name).worker())
                 .or(() -> ended.equals("true") ? new EndedWorkers(kind, store.get()).find(name) : Optional.empty())
                 .orElseThrow(() -> KindLookup.noWorker(given));
-        WorkerResource summary =
-                worker.isAlive() ? resource(kind.rosters().locate(worker)) : WorkerResource.ofEnded(worker);
+        WorkerResource summary = worker.isAlive()
+                ? resources(kind, List.of(kind.rosters().locate(worker))).get(0)
+                : WorkerResource.ofEnded(worker);
         return Http.json(WorkerDetails.of(summary, worker, kind, traceUrl));
     }
 
-    private WorkerResource resource(LocatedWorker located) {
-        return WorkerResource.of(
-                located.worker(), located.instance(), instances.get().hostOf(located.instance()));
+    private List<WorkerResource> resources(KindClient<?> kind, List<LocatedWorker> workers) {
+        List<String> names = workers.stream().map(each -> each.worker().name()).toList();
+        Map<String, Integer> messages = new MailClient(kind.rosters()).mailboxSizes(names);
+        return workers.stream()
+                .map(each -> WorkerResource.of(
+                        each.worker(),
+                        each.instance(),
+                        instances.get().hostOf(each.instance()),
+                        messages.getOrDefault(each.worker().name(), 0),
+                        kind.kind().isRecurring() ? WorkerResource.Job.of(kind.kind(), each.worker()) : null))
+                .toList();
     }
 }

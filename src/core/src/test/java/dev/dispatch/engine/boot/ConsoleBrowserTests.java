@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.engine.boot.Wallets.Deposit;
+import dev.dispatch.engine.boot.Wallets.Wallet;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.testing.Browser;
@@ -46,7 +48,7 @@ class ConsoleBrowserTests {
     private static final long HUGE = 9_007_199_254_740_993L;
 
     private final ConfigurableApplicationContext application =
-            DeviceApplication.start("--dispatch.workers.devices.retry-after=1h");
+            DeviceApplication.start("--dispatch.workers.devices.retry-after=1h", Wallets.ARGUMENT);
     private final WorkerEngine engine = application.getBean(WorkerEngine.class);
     private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
 
@@ -63,7 +65,7 @@ class ConsoleBrowserTests {
 
     @Test
     void consoleDrainsAndResumesAnotherInstance() {
-        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members")
+        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members", "spring.main.sources")
                 .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
                 .toArray(String[]::new);
 
@@ -259,6 +261,49 @@ class ConsoleBrowserTests {
 
             browser.awaitText("#outcome", "Could not terminate 1 failing worker. 2 match by now.");
             assertThat(devices.stream()).hasSize(2);
+        }
+    }
+
+    @Test
+    void operatorRetriesAndDiscardsMessagesAndJobs() {
+        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        Wallets bank = application.getBean(Wallets.class);
+        bank.isOpen = false;
+        wallets.send("Ada", new Deposit("<b>first</b>", HUGE));
+        wallets.send("Ada", new Deposit("second", 2));
+        wallets.enlist("Bob", Wallet.RENEWING);
+        try (Browser browser = open("")) {
+            browser.awaitText("[data-name=wallets] [data-status=gave-up]", "1");
+            browser.awaitText("[data-name=wallets] .dead", "2");
+            browser.click("[data-name=wallets] .dead a");
+            browser.awaitText("#dead-letters tr:last-child .why", "Refused <b>first</b>");
+            browser.click("#dead-letters tr:last-child summary");
+            browser.awaitText("#dead-letters tr:last-child pre", "9007199254740993");
+            assertThat(browser.accessibilityProblems("#dead-letters")).isEmpty();
+
+            bank.isOpen = true;
+            wallets.pause("Ada");
+            browser.click("#dead-letters .all [value=retry]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Retried 2 dead letters.");
+            browser.awaitText("[data-name=Ada] .next", "2 messages");
+            browser.click("#filters [data-status=gave-up]");
+            browser.awaitText("[data-action=resume]", "Retry all 1 matching");
+            browser.click("[data-action=resume]");
+            browser.click("#confirm");
+            browser.awaitText("#matching", "0 workers that gave up");
+
+            browser.show(CONSOLE + "/workers/wallets/Ada").awaitText("#messages", "Waits until the worker is resumed");
+            browser.click("#messages tr:last-child [value=discard]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Discarded 1 message.");
+            assertFitsAPhone(browser);
+            browser.click("[data-action=resume]");
+            browser.awaitText("#attempts", "Received");
+            assertThat(wallets.find("Ada").orElseThrow().state().notes()).containsExactly("<b>first</b>");
+
+            browser.show(CONSOLE + "/workers/recurring/audit").awaitText("#status", "Last run failed");
+            assertThat(browser.shows("#edit, [data-action=terminate]")).isFalse();
         }
     }
 

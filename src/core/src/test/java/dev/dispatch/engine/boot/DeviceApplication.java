@@ -77,7 +77,9 @@ class DeviceApplication {
     static void terminateAll(ApplicationContext application) {
         for (KindClient<?> kind :
                 application.getBean(WorkerEngine.class).kinds().values()) {
-            kind.rosters().terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
+            if (!kind.kind().isRecurring()) {
+                kind.rosters().terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
+            }
         }
     }
 

@@ -81,9 +81,11 @@ class WorkersWebTests {
 
         await().untilAsserted(() -> assertThat(call("GET", API)).bodyJson().isStrictlyEqualTo("""
                 [{"name": "devices", "workers": 3, "failing": 1, "paused": 1, "timeoutMillis": 60000,
-                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0},
+                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0,
+                  "gaveUp": 0, "messages": 0, "oldestMessageAt": null, "deadLetters": 0, "receives": false, "recurring": false},
                  {"name": "reports", "workers": 0, "failing": 0, "paused": 0, "timeoutMillis": 100,
-                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0}]"""));
+                  "running": 0, "overdue": 0, "keepEndedMillis": 604800000, "missingAt": [], "stranded": 0,
+                  "gaveUp": 0, "messages": 0, "oldestMessageAt": null, "deadLetters": 0, "receives": false, "recurring": false}]"""));
         assertThat(get(DEVICES + "?sort=failures,desc").at("/content/0/name").stringValue())
                 .isEqualTo("Cid");
     }
@@ -110,6 +112,10 @@ class WorkersWebTests {
                         "host",
                         "turns",
                         "ended",
+                        "gaveUp",
+                        "messages",
+                        "receiving",
+                        "job",
                         "schedule",
                         "unreadable",
                         "stateText",

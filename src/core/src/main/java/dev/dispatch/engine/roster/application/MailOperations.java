@@ -5,12 +5,21 @@ import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.mailbox.Mailboxes;
 import dev.dispatch.engine.table.NameIndex;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What an operator can see of the messages of a roster, and do with them. Callers must deduplicate their commands. */
 public final class MailOperations {
+
+    /** Positions can be equal after a merge. */
+    private static final Comparator<Envelope> BY_ARRIVAL =
+            Comparator.comparingLong(Envelope::position).thenComparing(Envelope::id);
 
     private final EntryColumns workers;
     private final Mailboxes mailboxes;
@@ -31,6 +40,16 @@ public final class MailOperations {
 
     public Stream<Envelope> deadLetters() {
         return mailboxes.deadLetters().stream().filter(each -> !messages.isHidden(each));
+    }
+
+    /** Waiting messages come in the order of their mailboxes, and dead letters in any order. */
+    public Stream<Envelope> select(MessageSelection selection) {
+        Predicate<String> selectsName = selection.workers().selectsName();
+        Stream<Envelope> ofWorkers = selection.isDead()
+                ? deadLetters().filter(each -> selectsName.test(each.name()))
+                : selection.workers().names().stream().flatMap(name -> mailbox(name).stream());
+        return ofWorkers.filter(each -> MessageSelection.timeOf(each) <= selection.until()
+                && (selection.ids().isEmpty() || selection.ids().contains(each.id())));
     }
 
     public MailCount count() {
@@ -63,6 +82,12 @@ public final class MailOperations {
         return true;
     }
 
+    /** Retries the selected messages in the order of their arrival, and returns how many. {@code initial} has the workers that may be created. */
+    public int retry(MessageSelection selection, List<NewWorker> initial, int limit, long now) {
+        Map<String, NewWorker> byName = initial.stream().collect(Collectors.toMap(NewWorker::name, worker -> worker));
+        return change(selection, each -> retry(each.name(), each.id(), byName.get(each.name()), limit, now));
+    }
+
     /** Removes a dead letter or a waiting message. Returns false if there is none, or if it is being handled. */
     public boolean discard(String name, UUID id, long now) {
         Envelope envelope = findIdle(name, id);
@@ -71,7 +96,23 @@ public final class MailOperations {
         }
         messages.remove(envelope);
         messages.reply(envelope, 0, null, "An operator has discarded the message", now);
+        if (envelope.status() == Envelope.Status.CREATING) {
+            messages.undoCreation(workers.find(name), now);
+        }
         return true;
+    }
+
+    /** Discards the selected messages, and returns how many. */
+    public int discard(MessageSelection selection, long now) {
+        return change(selection, each -> discard(each.name(), each.id(), now));
+    }
+
+    private int change(MessageSelection selection, Predicate<Envelope> change) {
+        int changed = 0;
+        for (Envelope envelope : select(selection).sorted(BY_ARRIVAL).toList()) {
+            changed += change.test(envelope) ? 1 : 0;
+        }
+        return changed;
     }
 
     private @Nullable Envelope findIdle(String name, UUID id) {

@@ -1,0 +1,29 @@
+package dev.dispatch.engine.console;
+
+import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+
+import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.engine.roster.application.MessageSelection;
+import java.util.List;
+
+/** The Compact types of what only the console sends to rosters, and of the answers. */
+public final class ConsoleTypes {
+    private ConsoleTypes() {}
+
+    public static List<CompactType<?>> all() {
+        return List.of(
+                recordType("dispatch.message-selection", MessageSelection.class),
+                recordType("dispatch.retry-messages", MailCommand.Retry.class),
+                recordType("dispatch.discard-messages", MailCommand.Discard.class),
+                recordType("dispatch.find-mailbox", MailQueries.FindMailbox.class),
+                recordType("dispatch.mailbox", MailQueries.Mailbox.class),
+                recordType("dispatch.find-latest-dead-letters", MailQueries.FindLatest.class),
+                recordType("dispatch.latest-dead-letters", MailQueries.Latest.class),
+                recordType("dispatch.dead-letter-key", MailQueries.SortKey.class),
+                recordType("dispatch.find-messages", MailQueries.FindMessages.class),
+                recordType("dispatch.messages", MailQueries.Messages.class),
+                recordType("dispatch.find-recipients", MailQueries.FindRecipients.class),
+                recordType("dispatch.recipients", MailQueries.Recipients.class),
+                recordType("dispatch.recipient", MailQueries.Recipient.class));
+    }
+}

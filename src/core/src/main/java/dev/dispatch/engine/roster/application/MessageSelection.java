@@ -1,0 +1,38 @@
+package dev.dispatch.engine.roster.application;
+
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.roster.WorkerSelection;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * The waiting messages or the dead letters that an operator lists, retries or discards.
+ *
+ * @param workers only their names count, because a dead letter can outlive its worker. Only dead letters can be searched
+ * @param ids empty for all messages
+ * @param until the latest {@linkplain #timeOf time} that is included
+ */
+public record MessageSelection(boolean isDead, WorkerSelection workers, Set<UUID> ids, long until) {
+
+    public static MessageSelection waiting(List<String> names) {
+        return new MessageSelection(false, WorkerSelection.named(names), Set.of(), Long.MAX_VALUE);
+    }
+
+    public static MessageSelection deadLetters(WorkerSelection workers) {
+        return new MessageSelection(true, workers, Set.of(), Long.MAX_VALUE);
+    }
+
+    /** When a dead letter became one, or when a waiting message was sent, in epoch milliseconds. */
+    public static long timeOf(Envelope envelope) {
+        return envelope.isDead() ? envelope.dueAt() : envelope.message().sentAt();
+    }
+
+    public MessageSelection withNames(List<String> names) {
+        return new MessageSelection(isDead, WorkerSelection.named(names), ids, until);
+    }
+
+    public MessageSelection withIds(Set<UUID> others) {
+        return new MessageSelection(isDead, workers, others, until);
+    }
+}

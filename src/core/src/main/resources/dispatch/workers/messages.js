@@ -1,0 +1,139 @@
+// A mailbox or a list of dead letters, with buttons to retry and discard messages
+import { perform } from "./actions.js";
+import { get, post, queryOf, workerUrl } from "./api.js";
+import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
+import { ago, capital, count, fromNow, indented, number, shortened, time } from "./texts.js";
+
+const PAGE_SIZE = 10;
+const DEBOUNCE_MILLIS = 250;
+/** The API lists no more dead letters. */
+const MAX_LISTED = 10_000;
+const EMPTY = { content: [], page: { number: 0, totalElements: 0, totalPages: 0 } };
+
+/** The lists by their ids in the page and the API. Each says why an action skips a message. */
+const LISTS = {
+  messages: {
+    title: "Mailbox",
+    noun: "message",
+    skips: { retry: "the worker is already handling the message", discard: "a message that is being handled stays" },
+  },
+  "dead-letters": {
+    title: "Dead letters",
+    noun: "dead letter",
+    skips: { retry: "the mailbox is full, or there is no such worker", discard: "somebody else was faster" },
+  },
+};
+
+const ACTIONS = {
+  retry: { done: "Retried", consequence: "They go to the end of their mailboxes in their original order, and get all their attempts again." },
+  discard: { done: "Discarded", consequence: "A discarded message is never handled. This cannot be undone." },
+};
+
+/** The text and tone of each status. */
+const STATUSES = {
+  running: () => ["Being handled", "success"],
+  queued: () => ["Waits for an earlier message"],
+  paused: () => ["Waits until the worker is resumed", "warning"],
+  busy: () => ["Waits for the running turn"],
+  stranded: () => ["Waits for an instance that has this kind", "warning"],
+  retrying: ({ nextAttemptAt }) => [`Next attempt ${fromNow(nextAttemptAt)}`, "failure"],
+  postponed: ({ nextAttemptAt }) => [`Postponed; next attempt ${fromNow(nextAttemptAt)}`, "warning"],
+  held: () => ["Waits for a change of the worker, or after a crash", "warning"],
+  due: () => ["Waits for a free thread or the store"],
+  dead: ({ deadSince }) => [`Gave up ${ago(deadSince)}`, "failure"],
+};
+
+/**
+ * Sets up one of the LISTS, for a worker or, without a name, for the whole kind. Returns a function that loads the list
+ * unless it is known to be empty, and in turn returns a function that shows it.
+ */
+export function messageList(list, kindName, name, refresh) {
+  const { title, noun, skips } = LISTS[list];
+  const path = `kinds/${encodeURIComponent(kindName)}/${list}`;
+  const section = $(`#${list}`);
+  let view = { page: 0, search: "" };
+  let reveals = location.hash === `#${list}`;
+  let debounce;
+
+  function go(change) {
+    view = { ...view, ...change };
+    refresh();
+  }
+
+  function bind(button, description, body) {
+    const action = button.value;
+    const { done, consequence } = ACTIONS[action];
+    const asks = action === "discard" || !body.id;
+    async function send() {
+      const { messages, skipped } = await post(`${path}/${action}`, body);
+      const warning = skipped ? `Skipped ${number(skipped)}: ${skips[action]}.` : messages ? "" : "The list has changed in the meantime.";
+      return [`${done} ${count(messages, noun)}.`, warning];
+    }
+    // After the first click of a double click, another message may be under the pointer
+    button.onclick = ({ detail }) =>
+      detail <= 1 && perform({ verb: capital(action), description, consequence: asks && consequence, subjects: "messages", send }).then(refresh);
+  }
+
+  function updateRow(row, message, until) {
+    const { id, type, bodyText, idempotencyKey, sentAt, status, failures, reason } = message;
+    $("a", row).href = workerUrl(kindName, message.name);
+    write($("a", row), message.name);
+    write($("summary bdi", row), type);
+    write($("summary code", row), shortened(bodyText));
+    write($("pre", row), indented(bodyText));
+    write($(".key", row), idempotencyKey ? `Idempotency key: ${idempotencyKey}` : "");
+    write($(".id", row), `Id: ${id}`);
+    write($(".sent", row), ago(sentAt));
+    $(".sent", row).title = time(sentAt);
+    write($(".why span", row), ...STATUSES[status](message));
+    write($(".why small", row), [failures && count(failures, "failed attempt"), reason].filter(Boolean).join(": "));
+    $("[value=retry]", row).hidden = status !== "dead" && !message.nextAttemptAt;
+    $("[value=discard]", row).hidden = status === "running";
+    for (const button of $$("button", row)) {
+      const description = `the ${noun} ${type} of “${message.name}”`;
+      button.ariaLabel = `${capital(button.value)} ${description}`;
+      bind(button, description, { name: message.name, id, until });
+    }
+  }
+
+  function show({ content, page, until }, search, showsEmpty) {
+    const total = page.totalElements;
+    const lastPage = Math.max(0, Math.min(page.totalPages, MAX_LISTED / PAGE_SIZE) - 1);
+    if (page.number > lastPage) return go({ page: lastPage });
+    const description = count(total, noun) + (search && ` of workers matching “${search}”`);
+    reconcile($("tbody", section), content.map((message) => ({ name: message.id, message })), (row, { message }) => updateRow(row, message, until));
+    section.hidden = !total && !search && !showsEmpty;
+    $("table", section).hidden = !total;
+    write($(".note", section), description);
+    for (const button of $$(".all button", section)) {
+      button.hidden = !total || (button.value === "retry" && list === "messages");
+      write(button, `${capital(button.value)} all ${number(total)}`);
+      // With until, the action spares what arrives while the dialog is open
+      bind(button, description, search ? { search, until } : { name, all: true, until });
+    }
+    $(".pages", section).hidden = lastPage === 0;
+    write($(".pages span", section), `Page ${number(page.number + 1)} of ${number(lastPage + 1)}`);
+    for (const button of $$(".pages button", section)) {
+      const target = page.number + Number(button.value);
+      enable(button, target >= 0 && target <= lastPage);
+      button.onclick = () => isEnabled(button) && go({ page: target });
+    }
+    if (reveals) section.scrollIntoView({ block: "nearest" });
+    reveals = false;
+  }
+
+  section.append($("#message-list").content.cloneNode(true));
+  section.ariaLabel = title;
+  section.classList.toggle("of-worker", Boolean(name));
+  write($("h2", section), title);
+  $("input", section).oninput = ({ target }) => {
+    clearTimeout(debounce);
+    debounce = setTimeout(() => go({ search: target.value.trim(), page: 0 }), DEBOUNCE_MILLIS);
+  };
+
+  return async (isEmpty) => {
+    const { page, search } = view;
+    const answer = isEmpty ? EMPTY : await get(path + queryOf({ name, search, page, size: PAGE_SIZE }));
+    return (showsEmpty) => show(answer, search, showsEmpty);
+  };
+}
