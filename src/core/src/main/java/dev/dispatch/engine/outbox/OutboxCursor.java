@@ -1,36 +1,82 @@
 package dev.dispatch.engine.outbox;
 
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.OutboxRow;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /**
- * Where the relay reads its next page. Not thread-safe.
+ * Decides which rows the relay gets next. Not thread-safe.
  *
- * <p>Usually this is the beginning of the outbox. If rows there cannot be applied yet, the cursor moves past them, so that they
- * block no other rows. It returns to the beginning when it has applied as many rows as it has passed. So a steady stream of new
- * rows cannot starve the waiting ones.
+ * <p>Usually these are the oldest rows, which takes one query. A row with a low id can commit late, so that query has no offset. It would
+ * therefore pass a backlog again and again, also one of another instance. While there is a backlog, an {@link OutboxSweep} reads instead.
  */
-public final class OutboxCursor {
-    public static final long START = Long.MIN_VALUE;
+final class OutboxCursor implements OutboxRelay.PageReader {
 
-    private long after = START;
+    private final OutboxTable table;
+    private final InstantSource clock;
+    private final LastRowsCache lastRows = new LastRowsCache();
 
-    /** Waiting rows minus applied rows, since the cursor was at the start. */
-    private long surplus;
+    private @Nullable OutboxSweep sweep;
+    private boolean isCongested;
+    private boolean wasPageFull;
+    private long probedAt;
 
-    /** The id after which the next page begins. */
-    long after() {
-        return after;
+    OutboxCursor(OutboxTable table, InstantSource clock) {
+        this.table = table;
+        this.clock = clock;
     }
 
-    /** Records a full page. */
-    void advance(long lastId, int applied, int waiting) {
-        after = lastId;
-        surplus += waiting - applied;
-        if (surplus <= 0) {
-            rewind();
+    @Override
+    public boolean mayHaveRows() {
+        return probe() > 0;
+    }
+
+    /** Looks for a backlog of messages in all rosters, and returns the number of rows that it has seen. */
+    private int probe() {
+        List<String> oldest = table.oldestOperations(OutboxRelay.PAGE);
+        probedAt = clock.millis();
+        isCongested |= oldest.size() == OutboxRelay.PAGE && oldest.contains(OutboxRow.Operation.SEND.name());
+        return oldest.size();
+    }
+
+    @Override
+    public OutboxPage read(Set<RosterId> rosters, WorkerBackoff backoff) {
+        if (!isCongested && Math.abs(clock.millis() - probedAt) >= OutboxRelay.POLL_MILLIS) {
+            probe();
         }
+        return isCongested ? sweep(rosters, backoff) : readOldest(rosters, backoff);
     }
 
-    void rewind() {
-        after = START;
-        surplus = 0;
+    private OutboxPage readOldest(Set<RosterId> rosters, WorkerBackoff backoff) {
+        List<PendingRow> rows =
+                table.readOldest(rosters, OutboxRelay.PAGE, wasPageFull).orElse(null);
+        isCongested = rows == null
+                || rows.stream()
+                                .filter(row -> backoff.isWaiting(row.workerId()))
+                                .count()
+                        >= OutboxSweep.FEW_ROWS;
+        if (rows == null || isCongested) {
+            return sweep(rosters, backoff);
+        }
+        wasPageFull = rows.size() == OutboxRelay.PAGE;
+        return new OutboxPage(rows, wasPageFull ? OutboxPage.Rest.NEXT_PAGE : OutboxPage.Rest.NONE);
+    }
+
+    private OutboxPage sweep(Set<RosterId> rosters, WorkerBackoff backoff) {
+        OutboxSweep present = sweep != null ? sweep : new OutboxSweep(lastRows, backoff);
+        sweep = null; // a failure begins a new pass
+        lastRows.expire(clock.millis());
+        Set<String> kinds = rosters.stream().map(RosterId::kind).collect(Collectors.toSet());
+        OutboxPage page = table.readByWorker(kinds, index -> present.nextPage(index, rosters, clock.millis()));
+        if (page.rest() == OutboxPage.Rest.NEXT_PAGE) {
+            sweep = present;
+        } else {
+            isCongested = present.isCongested();
+        }
+        return page;
     }
 }

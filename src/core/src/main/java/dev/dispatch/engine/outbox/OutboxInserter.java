@@ -1,16 +1,15 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.StoreJdbcTemplate;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Types;
 import java.util.Objects;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.SqlParameterValue;
@@ -23,9 +22,8 @@ import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
  */
 public final class OutboxInserter {
 
-    private static final String INSERT = """
-            INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule, trace) \
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)""";
+    private static final String INSERT =
+            "INSERT INTO dispatch_outbox (" + OutboxColumns.NAMES + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
 
     private final Database store;
     private final BoundConnection boundConnection;
@@ -83,12 +81,16 @@ public final class OutboxInserter {
     }
 
     private boolean hasOthers(OutboxRow row) {
-        String select = qualify("SELECT count(*) FROM dispatch_outbox WHERE kind = ? AND name = ?");
+        // A count would read the whole backlog of the worker. The order keeps the planner from scanning the table for a
+        // first match
+        String select = qualify("SELECT kind FROM dispatch_outbox WHERE name = ? AND kind <= ?")
+                + store.dialect().orderByIndexDescending("name", "kind DESC, id DESC")
+                + store.dialect().limit(1);
         return jdbc.execute((Connection connection) -> {
             JdbcTemplate primary = new StoreJdbcTemplate(connection, sql -> sql);
-            Long others =
-                    primary.queryForObject(select, Long.class, row.roster().kind(), row.name());
-            return !Objects.equals(others, 0L);
+            return primary.queryForList(
+                            select, String.class, row.name(), row.roster().kind())
+                    .contains(row.roster().kind());
         });
     }
 
@@ -101,19 +103,12 @@ public final class OutboxInserter {
     }
 
     private int add(JdbcTemplate jdbc, OutboxRow row) {
-        NewWorker worker = row.worker();
-        byte[] state = worker == null ? new byte[0] : worker.state();
-        return jdbc.update(
-                qualify(INSERT),
-                row.roster().kind(),
-                row.roster().key(),
-                row.name(),
-                row.operation().name(),
-                row.createdAt(),
-                new SqlParameterValue(
-                        Types.VARCHAR, state.length == 0 ? null : new String(state, StandardCharsets.UTF_8)),
-                worker == null ? 0 : worker.next().at(),
-                worker == null ? 0 : worker.next().schedule(),
-                new SqlParameterValue(Types.VARCHAR, worker == null ? null : worker.trace()));
+        @Nullable Object[] values = OutboxColumns.write(row);
+        for (int index = 0; index < values.length; index++) {
+            if (values[index] == null) {
+                values[index] = new SqlParameterValue(Types.VARCHAR, null); // or Spring asks the driver for the type
+            }
+        }
+        return jdbc.update(qualify(INSERT), values);
     }
 }

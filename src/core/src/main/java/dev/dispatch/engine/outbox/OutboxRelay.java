@@ -1,58 +1,43 @@
 package dev.dispatch.engine.outbox;
 
-import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerId;
 import dev.dispatch.engine.roster.WorkerLookupResult;
-import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.NewWorker;
-import dev.dispatch.engine.roster.application.NewWorkers;
 import dev.dispatch.engine.roster.application.OutboxRow;
-import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.Relay;
 import dev.dispatch.engine.save.RosterRequests;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Queue;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
-import java.util.stream.LongStream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the rows of the outbox to the rosters of this instance. The rows of one worker are applied in the order of their ids.
  * A row is deleted by the save that stores its effect. Not thread-safe: only the save loop calls it.
- *
- * <p>A row with a low id can commit late. So the relay keeps no offset, but reads from the beginning again; see {@link
- * OutboxCursor}.
  */
 public final class OutboxRelay implements Relay {
 
     public static final int PAGE = 500;
 
     /** How often to poll. A wake-up call is lost if its process ends right after the commit. */
-    private static final long POLL_MILLIS = 1_000;
-
-    /** How soon a row is tried again whose worker was busy. */
-    private static final long RETRY_MILLIS = 200;
+    static final long POLL_MILLIS = 1_000;
 
     /** How soon applied rows are saved. A short turn has ended by then, so one save covers both the row and the turn. */
-    private static final long SAVE_MILLIS = 20;
-
-    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
+    static final long SAVE_MILLIS = 20;
 
     /** What the relay needs of a kind. */
     public interface Kind {
@@ -69,27 +54,33 @@ public final class OutboxRelay implements Relay {
         WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
     }
 
-    private record WorkerKey(RosterId roster, String worker) {}
-
-    /** Reads the first rows of some rosters after an id; {@code expectsMany} says that the last page was full. */
+    /** Where the rows come from; see {@link OutboxCursor}. */
     public interface PageReader {
-        List<PendingRow> read(Set<RosterId> rosters, long after, boolean expectsMany);
+
+        /** Reads the next rows of some rosters. It may leave out those that exceed the quota of their worker. */
+        OutboxPage read(Set<RosterId> rosters, WorkerBackoff backoff);
+
+        /** A cheap check, which spares an idle instance from asking its rosters for their marks. */
+        default boolean mayHaveRows() {
+            return true;
+        }
     }
 
     private final PageReader pages;
     private final Map<String, Kind> kinds;
     private final InstantSource clock;
-
-    private final OutboxCursor cursor = new OutboxCursor();
-    private final Set<String> unknownOperations = new HashSet<>();
+    private final RowCommands commands = new RowCommands();
+    private final WorkerBackoff backoff = new WorkerBackoff();
 
     private long polledAt;
+    private long passStartedAt;
+    private boolean isInPass;
+    private boolean hasPassProgressed;
     private boolean hasWaitingRows;
-    private boolean isPageFull;
 
     /** {@code kinds} may grow later. */
     public OutboxRelay(OutboxTable table, Map<String, Kind> kinds, InstantSource clock) {
-        this((rosters, after, expectsMany) -> table.readPage(rosters, after, PAGE, expectsMany), kinds, clock);
+        this(new OutboxCursor(table, clock), kinds, clock);
     }
 
     public OutboxRelay(PageReader pages, Map<String, Kind> kinds, InstantSource clock) {
@@ -98,10 +89,13 @@ public final class OutboxRelay implements Relay {
         this.clock = clock;
     }
 
-    /** Whether to look for rows although no commit has asked for it. */
     @Override
     public boolean isDue() {
-        return hasWaitingRows || Math.abs(clock.millis() - polledAt) >= POLL_MILLIS;
+        if (!hasWaitingRows && Math.abs(clock.millis() - polledAt) >= POLL_MILLIS) {
+            hasWaitingRows = pages.mayHaveRows();
+            polledAt = clock.millis();
+        }
+        return hasWaitingRows;
     }
 
     /**
@@ -113,106 +107,94 @@ public final class OutboxRelay implements Relay {
     public long apply(Map<RosterId, Mark> loaded, RosterRequests requests) {
         polledAt = clock.millis();
         hasWaitingRows = true;
+        if (!isInPass) {
+            passStartedAt = polledAt;
+            hasPassProgressed = false;
+        }
         Set<RosterId> writable = new HashSet<>(loaded.keySet());
         writable.removeIf(id -> !kinds.containsKey(id.kind()) || !kind(id).isWritable());
-        List<PendingRow> page = writable.isEmpty() ? List.of() : pages.read(writable, cursor.after(), isPageFull);
-        isPageFull = page.size() == PAGE;
-        Map<WorkerKey, Queue<PendingRow>> rows = new LinkedHashMap<>();
-        page.forEach(row -> rows.computeIfAbsent(
-                        new WorkerKey(row.roster(), row.worker().name()), name -> new ArrayDeque<>())
-                .add(row));
-        int applied = 0;
-        while (!rows.isEmpty()) {
-            rows.keySet()
-                    .removeIf(name -> !writable.contains(name.roster())
-                            || !kind(name.roster()).isWritable());
-            applied += applyNextRowOfEachWorker(rows, loaded, requests);
+        OutboxPage page = writable.isEmpty() ? OutboxPage.of(List.of()) : pages.read(writable, backoff);
+
+        Map<WorkerId, WorkerRows> workers = dueRows(page);
+        Map<WorkerId, WorkerRows> rest = new LinkedHashMap<>(workers);
+        while (!rest.isEmpty()) {
+            rest.keySet()
+                    .removeIf(worker -> !writable.contains(worker.roster())
+                            || !kind(worker.roster()).isWritable());
+            applyNextRows(rest, loaded, requests);
+            rest.values().removeIf(rows -> !rows.hasNext());
         }
-        if (isPageFull) {
-            cursor.advance(page.get(PAGE - 1).receipt().id(), applied, PAGE - applied);
-            return 0;
-        }
-        hasWaitingRows = applied < page.size() || cursor.after() != OutboxCursor.START;
-        cursor.rewind();
-        return applied > 0 ? SAVE_MILLIS : hasWaitingRows ? RETRY_MILLIS : POLL_MILLIS;
+        long now = clock.millis();
+        workers.forEach((worker, rows) -> {
+            backoff.record(worker, rows, kind(worker.roster()).maxMessages(), now);
+            hasPassProgressed |= rows.hasProgressed() && !rows.waitsForMailbox(); // a full mailbox is in no hurry
+        });
+        isInPass = page.rest() == OutboxPage.Rest.NEXT_PAGE;
+        return isInPass ? 0 : endPass(page.rest() == OutboxPage.Rest.NEXT_PASS, now);
     }
 
-    /** Applies and removes the first row of each name, and returns how many are applied. If a row must wait, it removes all rows of its name. */
-    private int applyNextRowOfEachWorker(
-            Map<WorkerKey, Queue<PendingRow>> rows, Map<RosterId, Mark> loaded, RosterRequests requests) {
-        Map<WorkerKey, WorkerLookupResult> present = findReplaced(rows, requests);
+    private long endPass(boolean needsAnother, long now) {
+        OptionalLong retry = backoff.endPass(passStartedAt, now);
+        hasWaitingRows = needsAnother || retry.isPresent();
+        long pause = hasPassProgressed ? SAVE_MILLIS : needsAnother ? WorkerBackoff.RETRY_MILLIS : POLL_MILLIS;
+        return Math.min(pause, retry.orElse(pause));
+    }
+
+    private Map<WorkerId, WorkerRows> dueRows(OutboxPage page) {
+        long now = clock.millis();
+        Map<WorkerId, List<PendingRow>> all = page.rows().stream()
+                .collect(Collectors.groupingBy(PendingRow::workerId, LinkedHashMap::new, Collectors.toList()));
+        Map<WorkerId, WorkerRows> due = new LinkedHashMap<>();
+        all.forEach((worker, rows) -> {
+            int quota = backoff.quota(worker, rows.get(0).receipt().id(), now);
+            if (quota > 0) {
+                due.put(worker, new WorkerRows(rows.subList(0, Math.min(quota, rows.size()))));
+            }
+        });
+        return due;
+    }
+
+    /** Sends one command to each roster, with the {@linkplain WorkerRows#next next rows} of its workers. */
+    private void applyNextRows(Map<WorkerId, WorkerRows> workers, Map<RosterId, Mark> loaded, RosterRequests requests) {
+        Map<WorkerId, WorkerLookupResult> present = findReplaced(workers, requests);
         long now = clock.millis();
         Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
-        rows.forEach((name, queue) -> {
-            WorkerSnapshot worker =
-                    present.getOrDefault(name, WorkerLookupResult.UNKNOWN).worker();
-            changes.computeIfAbsent(name.roster(), id -> new ArrayList<>()).add(change(queue.remove(), worker, now));
+        workers.forEach((worker, rows) -> {
+            WorkerSnapshot replaced =
+                    present.getOrDefault(worker, WorkerLookupResult.UNKNOWN).worker();
+            List<ApplyOutbox.Change> ofRoster = changes.computeIfAbsent(worker.roster(), id -> new ArrayList<>());
+            OutboxReceipt previous = rows.previous();
+            for (PendingRow row : rows.next()) {
+                ofRoster.add(commands.change(kind(worker.roster()), row, previous, replaced, now));
+                previous = row.receipt();
+            }
         });
         Map<RosterId, long[]> answers = requests.submit(
                 changes.keySet(),
                 id -> new ApplyOutbox(
                         Objects.requireNonNull(loaded.get(id)), Objects.requireNonNull(changes.get(id)), now));
         changes.forEach((id, some) -> {
-            long[] refused = answers.get(id); // null if the roster has not answered
-            for (ApplyOutbox.Change change : some) {
-                if (refused == null
-                        || LongStream.of(refused)
-                                .anyMatch(row -> row == change.row().id())) {
-                    rows.remove(new WorkerKey(id, change.row().name()));
-                }
+            long[] results = answers.get(id); // null if the roster has not answered
+            for (int index = 0; index < some.size(); index++) {
+                WorkerRows rows = Objects.requireNonNull(
+                        workers.get(new WorkerId(id, some.get(index).row().name())));
+                rows.record(
+                        results == null
+                                ? ApplyOutbox.Result.WAITING
+                                : ApplyOutbox.Result.values()[(int) results[index]]);
             }
         });
-        int applied = rows.size();
-        rows.values().removeIf(Queue::isEmpty);
-        return applied;
     }
 
     /** Reads the workers whose next row is a put, because their new deadline depends on the present one. */
-    private Map<WorkerKey, WorkerLookupResult> findReplaced(
-            Map<WorkerKey, Queue<PendingRow>> rows, RosterRequests requests) {
-        Map<WorkerKey, Queue<PendingRow>> puts = new LinkedHashMap<>(rows);
-        puts.values().removeIf(queue -> !isPut(queue.element()));
-        return requests.<WorkerKey, WorkerLookupResult>ask(
+    private Map<WorkerId, WorkerLookupResult> findReplaced(Map<WorkerId, WorkerRows> workers, RosterRequests requests) {
+        Map<WorkerId, WorkerRows> puts = new LinkedHashMap<>(workers);
+        puts.values().removeIf(rows -> !rows.next().get(0).is(OutboxRow.Operation.PUT));
+        return requests.<WorkerId, WorkerLookupResult>ask(
                         puts.keySet(),
-                        name -> new RosterRequests.Request<>(name.roster(), new RosterQuery.FindWorker(name.worker())))
+                        worker -> new RosterRequests.Request<>(
+                                worker.roster(), new RosterQuery.FindWorker(worker.name())))
                 .given();
-    }
-
-    private static boolean isPut(PendingRow row) {
-        return row.operation().equals(OutboxRow.Operation.PUT.name());
-    }
-
-    private ApplyOutbox.Change change(PendingRow row, @Nullable WorkerSnapshot replaced, long now) {
-        int put = replaced == null ? 1 : WorkerRoster.UpdateResult.MADE.ordinal();
-        return new ApplyOutbox.Change(
-                row.receipt(), command(row, replaced, now), isPut(row) ? put : ApplyOutbox.ANY, row.isFollowed());
-    }
-
-    /** Null if this instance cannot apply the row. */
-    private @Nullable RosterCommand<Integer> command(PendingRow row, @Nullable WorkerSnapshot replaced, long now) {
-        Optional<OutboxRow.Operation> operation = OutboxRow.Operation.named(row.operation());
-        if (operation.isEmpty()) {
-            if (unknownOperations.add(row.operation())) {
-                log.warn(
-                        "dispatch_outbox has the operation {}, which this version does not know, first for {} ({}); "
-                                + "such workers wait until a newer version runs, or until you delete these rows",
-                        row.operation(),
-                        row.worker().name(),
-                        row.roster().kind());
-            }
-            return null;
-        }
-        UUID id = UUID.randomUUID();
-        WorkerSelection named = WorkerSelection.named(List.of(row.worker().name()));
-        return switch (operation.get()) {
-            case ENLIST, PUT ->
-                replaced != null
-                        ? kind(row.roster()).replacement(replaced, row.worker())
-                        : new WorkerCommand.EnlistWorkers(id, NewWorkers.of(List.of(row.worker())), row.enlistAt());
-            case SEND -> null;
-            case RUN -> new WorkerCommand.ControlWorkers(id, named, WorkerRoster.Control.RUN, now);
-            case TERMINATE -> new RosterCommand.Terminate(id, named, now);
-        };
     }
 
     private Kind kind(RosterId roster) {

@@ -1,24 +1,19 @@
 package dev.dispatch.engine.outbox;
 
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.worker.Workers;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the rows of a kind to the outbox, and wakes the owners of their rosters after the commit. Thread-safe. */
 public final class OutboxWriter {
 
-    /** An owner that does not answer must not delay the calls to the others. */
-    private static final long ANSWER_MILLIS = 50;
-
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private record WakeAfterCommit(OutboxWriter writer, int key) implements CurrentTransaction.Action {
+    private record WakeAfterCommit(RelayNotifier owners, RosterId roster) implements CurrentTransaction.Action {
 
         @Override
         public void run(boolean isLate) {
@@ -26,21 +21,16 @@ public final class OutboxWriter {
                 log.error(
                         "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
             }
-            writer.wake(key);
+            owners.wake(Set.of(roster));
         }
     }
 
     private final OutboxInserter outbox;
-    private final Rosters rosters;
-
-    /** Collects rosters while a wake-up call is under way, so that many commits share the next call. */
-    private final Set<Integer> rostersToWake = new HashSet<>();
-
-    private boolean isSending;
+    private final RelayNotifier owners;
 
     public OutboxWriter(OutboxInserter outbox, Rosters rosters) {
         this.outbox = outbox;
-        this.rosters = rosters;
+        this.owners = new RelayNotifier(rosters);
     }
 
     /** Writes a row in the present transaction; returns false if that is on another database. */
@@ -50,11 +40,10 @@ public final class OutboxWriter {
         }
         if (outbox.boundConnection().hasTransactionEnded()) {
             outbox.addAndCommit(row);
-            wake(row.roster().key());
+            owners.wake(Set.of(row.roster()));
         } else {
             outbox.add(row);
-            CurrentTransaction.afterCommit(
-                    new WakeAfterCommit(this, row.roster().key()));
+            CurrentTransaction.afterCommit(new WakeAfterCommit(owners, row.roster()));
         }
         return true;
     }
@@ -63,35 +52,8 @@ public final class OutboxWriter {
     public boolean addBehindOthers(OutboxRow row) {
         boolean isAdded = outbox.addBehindOthers(row);
         if (isAdded) {
-            wake(row.roster().key());
+            owners.wake(Set.of(row.roster()));
         }
         return isAdded;
-    }
-
-    private void wake(int key) {
-        synchronized (this) {
-            rostersToWake.add(key);
-            if (isSending) {
-                return;
-            }
-            isSending = true;
-        }
-        sendWakeUps();
-    }
-
-    /** Best effort: each owner also polls. */
-    private void sendWakeUps() {
-        Set<Integer> keys;
-        synchronized (this) {
-            keys = Set.copyOf(rostersToWake);
-            rostersToWake.clear();
-            isSending = !keys.isEmpty();
-        }
-        if (!keys.isEmpty()) {
-            var unused = rosters.submit(keys, new WakeRelay())
-                    .toCompletableFuture()
-                    .completeOnTimeout(Map.of(), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
-                    .whenComplete((answers, failure) -> sendWakeUps());
-        }
     }
 }

@@ -19,6 +19,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ErrorHandler;
@@ -59,6 +60,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
     private volatile @Nullable Instances instances;
     private volatile @Nullable Acknowledgments acknowledgments;
     private volatile @Nullable Relay relay;
+    private volatile Consumer<Set<RosterId>> followUpListener = targets -> {};
 
     /** All rosters that this instance owned at this {@code nanoTime} are loaded. */
     private volatile long loadedAsOf;
@@ -94,6 +96,17 @@ public final class CommitLoop extends StoreLoop implements Committer {
     /** Sets what applies the rows of the outbox. */
     public void setRelay(Relay relay) {
         this.relay = relay;
+    }
+
+    /** Sets what wakes the owners of rosters for which a save has written rows to the outbox. The listener must not block. */
+    public void setFollowUpListener(Consumer<Set<RosterId>> listener) {
+        followUpListener = listener;
+    }
+
+    void announceFollowUps(Set<RosterId> targets) {
+        if (!targets.isEmpty()) {
+            followUpListener.accept(targets);
+        }
     }
 
     /** Requests a review, because rosters may have moved, or the permit has changed. Any thread may call it. */

@@ -3,6 +3,7 @@ package dev.dispatch.engine.save;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.RejectedWorker;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
@@ -13,20 +14,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Saves several rosters in one transaction, and acknowledges their calls. Not thread-safe. */
 final class GroupCommit {
 
     private static final int MAX_LOGGED = 100_000;
 
-    private record Name(RosterId roster, String worker) {}
+    private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);
 
     private final CommitLoop loop;
     private final FencedTable table;
     private final RosterRequests requests;
 
     /** The rejected workers that the log has named. */
-    private final Set<Name> logged = new HashSet<>();
+    private final Set<WorkerId> logged = new HashSet<>();
 
     private boolean hasFailed;
 
@@ -93,6 +96,10 @@ final class GroupCommit {
             }
         });
         loop.acknowledgments().send(checkpoints.values().stream().flatMap(saved -> saved.acknowledgments().stream()));
+        loop.announceFollowUps(checkpoints.values().stream()
+                .flatMap(saved -> saved.mail().followUps().stream())
+                .map(followUp -> followUp.row().roster())
+                .collect(Collectors.toSet()));
         loop.recordProgress();
         if (checkpoints.values().stream()
                 .anyMatch(saved -> saved.acknowledgments().isEmpty())) {
@@ -102,12 +109,21 @@ final class GroupCommit {
     }
 
     private void logRejected(RosterId id, RosterCheckpoint checkpoint, List<RejectedWorker> rows) {
-        Map<String, String> reasons =
-                rows.stream().collect(Collectors.toMap(RejectedWorker::name, RejectedWorker::reason));
-        for (WorkerSnapshot worker : checkpoint.workers()) {
-            String reason = reasons.get(worker.name());
-            if (reason != null && logged.size() < MAX_LOGGED && logged.add(new Name(id, worker.name()))) {
-                StoreLoop.logRejection(table, new StoreTable.Row(id, worker), reason);
+        Map<String, WorkerSnapshot> workers =
+                checkpoint.workers().stream().collect(Collectors.toMap(WorkerSnapshot::name, worker -> worker));
+        for (RejectedWorker row : rows) {
+            if (logged.size() < MAX_LOGGED && logged.add(new WorkerId(id, row.name()))) {
+                WorkerSnapshot worker = workers.get(row.name());
+                if (worker != null) {
+                    StoreLoop.logRejection(table, new StoreTable.Row(id, worker), row.reason());
+                } else {
+                    log.warn(
+                            "{} rejects a change for {} of {}, which is lost when all instances stop: {}",
+                            table.database().place,
+                            row.name(),
+                            id.kind(),
+                            row.reason());
+                }
             }
         }
     }

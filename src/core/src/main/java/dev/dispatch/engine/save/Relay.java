@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public interface Relay {
 
-    /** Whether it is time to poll for changes, although nobody has announced any. */
+    /** Whether changes may be waiting, although nobody has announced any. May ask the database. */
     boolean isDue();
 
     /**

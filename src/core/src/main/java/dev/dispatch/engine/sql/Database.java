@@ -84,6 +84,20 @@ public class Database {
         return run(jdbc -> jdbc.execute("BEGIN"), statements, result -> true, jdbc -> {});
     }
 
+    /**
+     * Runs queries that must take their order from an index, in a table that is often empty. If a vacuum has found only empty pages, PostgreSQL
+     * expects one row in a table of any size, and would sort all rows for each page. Preventing that costs three round trips.
+     */
+    public <T> T queryByIndex(Function<JdbcTemplate, T> queries) {
+        if (dialect() != Dialect.POSTGRESQL) {
+            return query(queries);
+        }
+        return read(jdbc -> {
+            jdbc.execute("SET LOCAL enable_sort = off; SET LOCAL idle_in_transaction_session_timeout = '30s'");
+            return queries.apply(jdbc);
+        });
+    }
+
     /** Runs statements in a transaction that writes, and commits it. */
     public <T> T write(Function<JdbcTemplate, T> statements) {
         return run(

@@ -162,6 +162,16 @@ public abstract class Dialect {
     /** Inserts or replaces rows. Their keys must be distinct. */
     public abstract void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows);
 
+    /** Inserts rows. Generated ids ascend in the order of the rows. */
+    public void insert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        batch(pipeline.jdbc(), table.insertInto() + "VALUES (" + table.parameters() + ")", rows);
+    }
+
+    /** Deletes rows by their primary key, which must be a single column of text. */
+    public void deleteByKey(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> keys) {
+        batch(pipeline.jdbc(), "DELETE FROM " + table.table() + " WHERE " + table.key() + " = ?", keys);
+    }
+
     /**
      * The type of a column with the time of the insertion, for the history of scripts. Empty if DDL is not transactional: such a database
      * gets no history, and its scripts must be idempotent.

@@ -109,12 +109,32 @@ public class MysqlDialect extends Dialect {
                 STRAIGHT_JOIN %1$s AS target USING (%2$s)""".formatted(table.table(), table.key(), condition, rows);
     }
 
-    /** Uses statements with many rows, because the drivers may send a batch row by row. */
+    @Override
+    public void deleteByKey(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> keys) {
+        if (!keys.isEmpty()) {
+            // Without the hint, the server may scan the table, and wait for the rows of other saves
+            pipeline.add(
+                    "DELETE target FROM %s AS target FORCE INDEX (PRIMARY) WHERE %s IN (?%s)"
+                            .formatted(table.table(), table.key(), ",?".repeat(keys.size() - 1)),
+                    keys.stream().flatMap(Arrays::stream).toList(),
+                    count -> {});
+        }
+    }
+
     @Override
     public void upsert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        insert(pipeline, table, rows, table.cached(this, List.of(), () -> onDuplicateKey(table.assignments())));
+    }
+
+    @Override
+    public void insert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        insert(pipeline, table, rows, "");
+    }
+
+    /** Uses statements with many rows, because the drivers may send a batch row by row. */
+    private static void insert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows, String end) {
         JdbcTemplate jdbc = pipeline.jdbc();
-        String start = "INSERT INTO " + table.table() + " (" + table.columns() + ") VALUES ";
-        String end = table.cached(this, List.of(), () -> onDuplicateKey(table.assignments()));
+        String start = table.insertInto() + "VALUES ";
         String values = "(" + table.parameters() + ")";
         long[] sizes = rows.stream().mapToLong(MysqlDialect::bytes).toArray();
         // A larger statement would end the connection

@@ -110,6 +110,24 @@ public final class PostgresqlDialect extends Dialect {
         pipeline.add(sql, arrays(types, rows), count -> {});
     }
 
+    @Override
+    public void insert(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> rows) {
+        List<String> types = types(table, rows, "text", "int8");
+        String source = "SELECT * FROM unnest(" + Upsert.join(types, "?::%s[]", ", ") + ")";
+        pipeline.add(table.insertInto() + source, arrays(types, rows), count -> {});
+    }
+
+    /** The server keeps the plans of a pipeline. A plan for an empty table would scan that table, however large it has become. */
+    @Override
+    public void deleteByKey(StatementPipeline pipeline, Upsert table, List<@Nullable Object[]> keys) {
+        pipeline.add("SET LOCAL enable_seqscan = off");
+        pipeline.add(
+                "DELETE FROM " + table.table() + " WHERE " + table.key() + " = ANY (?::text[])",
+                arrays(List.of("text"), keys),
+                count -> {});
+        pipeline.add("SET LOCAL enable_seqscan TO DEFAULT");
+    }
+
     /** An array for each column. */
     public static List<StatementPipeline.ArrayValue> arrays(List<String> types, List<@Nullable Object[]> rows) {
         List<StatementPipeline.ArrayValue> arrays = new ArrayList<>();

@@ -72,6 +72,11 @@ public final class Upsert {
                 .formatted(table, columns, source, parameters, key(), assignments(), where);
     }
 
+    /** Begins a plain insert. */
+    String insertInto() {
+        return "INSERT INTO " + table + " (" + columns + ") ";
+    }
+
     /** A parameter for each column. */
     String parameters() {
         return "?" + ",?".repeat(names.size() - 1);

@@ -1,14 +1,11 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.WorkerColumn.UPSERT;
-
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.WorkerId;
 import dev.dispatch.engine.roster.application.RejectedWorker;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
-import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.save.FencedTable.Committed;
 import dev.dispatch.engine.save.FencedTable.Outcome;
 import dev.dispatch.engine.save.FencedTable.Rejected;
@@ -20,11 +17,14 @@ import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,22 +37,13 @@ final class SaveTransaction {
     private static final int CHUNK_BYTES = 2 << 20;
 
     static final String SELECT_EPOCH = "SELECT epoch FROM dispatch_cluster WHERE name = ?";
-    private static final String LIVING = " WHERE kind = ? AND roster = ? AND ended_at IS NULL";
-
-    /** A row to write. {@code worker} is null for a living row that a full checkpoint lacks. */
-    private record Change(
-            RosterId roster, String name, @Nullable WorkerSnapshot worker) {
-        int bytes() {
-            return worker == null ? 0 : WorkerEntry.of(worker).state().length;
-        }
-    }
 
     private final Database database;
     private final String cluster;
     private final long epoch;
     private final long now;
     private final List<MarkTable.Move> moves = new ArrayList<>();
-    private final List<Change> changes = new ArrayList<>();
+    private final List<RowChange> changes = new ArrayList<>();
     private final List<OutboxReceipt> receipts = new ArrayList<>();
 
     SaveTransaction(Database database, String cluster, long epoch, long now) {
@@ -67,18 +58,9 @@ final class SaveTransaction {
         moves.add(new MarkTable.Move(roster.kind(), roster.key(), checkpoint.from(), checkpoint.to()));
     }
 
-    /** Adds the workers and receipts of a checkpoint. Rosters must come in their order. */
+    /** Adds the workers, mail and receipts of a checkpoint. Rosters must come in their order. */
     void addRows(RosterId roster, RosterCheckpoint checkpoint) {
-        Map<String, Change> byName = new TreeMap<>();
-        if (checkpoint.isFull()) {
-            // This read needs no lock: if another save follows it, the mark is stale
-            database.query(jdbc -> jdbc.queryForList(
-                            "SELECT name FROM dispatch_workers" + LIVING, String.class, roster.kind(), roster.key()))
-                    .forEach(name -> byName.put(name, new Change(roster, name, null)));
-            checkpoint.skipped().forEach(byName::remove);
-        }
-        checkpoint.workers().forEach(worker -> byName.put(worker.name(), new Change(roster, worker.name(), worker)));
-        changes.addAll(byName.values());
+        changes.addAll(RowChange.of(database, roster, checkpoint, now));
         receipts.addAll(checkpoint.receipts());
     }
 
@@ -96,12 +78,10 @@ final class SaveTransaction {
         }
     }
 
-    private Outcome save(StatementPipeline pipeline, List<Change> rows) {
+    private Outcome save(StatementPipeline pipeline, List<RowChange> rows) {
         AtomicLong moved = new AtomicLong();
         MarkTable.move(database.dialect(), pipeline, moves, moved::addAndGet);
-        if (!rows.isEmpty()) {
-            write(pipeline, rows);
-        }
+        write(pipeline, rows);
         if (!receipts.isEmpty()) {
             OutboxTable.delete(pipeline.jdbc(), receipts.stream());
         }
@@ -117,7 +97,7 @@ final class SaveTransaction {
     }
 
     /** The last chunk may stay in the pipeline. */
-    private void write(StatementPipeline pipeline, List<Change> rows) {
+    private void write(StatementPipeline pipeline, List<RowChange> rows) {
         int from = 0;
         long bytes = 0;
         for (int to = 0; to < rows.size(); to++) {
@@ -132,20 +112,13 @@ final class SaveTransaction {
         writeChunk(pipeline, rows.subList(from, rows.size()));
     }
 
-    private void writeChunk(StatementPipeline pipeline, List<Change> rows) {
-        List<@Nullable Object[]> workers = new ArrayList<>();
-        List<Object[]> ends = new ArrayList<>();
-        for (Change row : rows) {
-            if (row.worker() == null) {
-                ends.add(new Object[] {now, row.roster().kind(), row.roster().key(), row.name()});
-            } else {
-                workers.add(WorkerColumn.write(row.roster(), row.worker()));
-            }
+    private void writeChunk(StatementPipeline pipeline, List<RowChange> rows) {
+        Map<RowChange.Statement, List<@Nullable Object[]>> values = new EnumMap<>(RowChange.Statement.class);
+        for (RowChange row : rows) {
+            values.computeIfAbsent(row.statement(), statement -> new ArrayList<>())
+                    .add(row.values().get());
         }
-        if (!ends.isEmpty()) {
-            pipeline.jdbc().batchUpdate("UPDATE dispatch_workers SET ended_at = ?" + LIVING + " AND name = ?", ends);
-        }
-        database.dialect().upsert(pipeline, UPSERT, workers);
+        values.forEach((statement, some) -> statement.run(database.dialect(), pipeline, some));
     }
 
     /** Commits nothing. Throws the failure again if it is not that of certain rows. */
@@ -154,11 +127,7 @@ final class SaveTransaction {
         if (!(withoutRows instanceof Committed)) {
             return withoutRows;
         }
-        Map<Change, String> reasons = database.writeIf(
-                pipeline -> new RejectedRowSearch<Change>(
-                                database.dialect(), pipeline, cause, rows -> write(pipeline, rows))
-                        .findRejected(changes),
-                found -> false);
+        Map<WorkerId, String> reasons = database.writeIf(pipeline -> search(pipeline, cause), found -> false);
         if (reasons.isEmpty()) {
             throw failure;
         }
@@ -166,5 +135,23 @@ final class SaveTransaction {
         reasons.forEach((row, reason) -> rows.computeIfAbsent(row.roster(), roster -> new ArrayList<>())
                 .add(new RejectedWorker(row.name(), reason)));
         return new Rejected(rows);
+    }
+
+    /** The rows of one worker are accepted or rejected together. */
+    private Map<WorkerId, String> search(StatementPipeline pipeline, SQLException cause) {
+        // A statement fails even without rows if its table is missing, which is the fault of no worker
+        changes.stream()
+                .map(RowChange::statement)
+                .distinct()
+                .forEach(statement -> statement.run(database.dialect(), pipeline, List.of()));
+        Map<WorkerId, List<RowChange>> byWorker = changes.stream()
+                .collect(Collectors.groupingBy(RowChange::worker, LinkedHashMap::new, Collectors.toList()));
+        Consumer<List<WorkerId>> writer = workers -> write(
+                pipeline,
+                workers.stream()
+                        .flatMap(worker -> byWorker.getOrDefault(worker, List.of()).stream())
+                        .toList());
+        return new RejectedRowSearch<>(database.dialect(), pipeline, cause, writer)
+                .findRejected(List.copyOf(byWorker.keySet()));
     }
 }

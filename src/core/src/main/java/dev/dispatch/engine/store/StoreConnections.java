@@ -7,6 +7,7 @@ import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.TableNames;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
@@ -16,13 +17,15 @@ import javax.sql.DataSource;
  * @param saves loads and saves rosters, and reads the outbox
  * @param heartbeats serves the {@link InstanceTable}, with a short timeout
  * @param lookups serves the {@link StoreReader}
+ * @param keys serves the {@link KeyLookups}, with a short timeout
  */
-record StoreConnections(Database saves, Database heartbeats, Database lookups) {
+record StoreConnections(Database saves, Database heartbeats, Database lookups, Database keys) {
     /** For a store in the database of the application. */
     static StoreConnections to(DataSource bean, TableNames names) {
         return of(
                 new ApplicationDatabase(bean).withTables(names),
-                new ApplicationDatabase(bean, InstanceTable.TIMEOUT).withTables(names));
+                new ApplicationDatabase(bean, InstanceTable.TIMEOUT).withTables(names),
+                new ApplicationDatabase(bean, KeyLookups.TIMEOUT).withTables(names));
     }
 
     /** For a store with a file or URL of its own. */
@@ -31,19 +34,23 @@ record StoreConnections(Database saves, Database heartbeats, Database lookups) {
         if (location.file() != null) {
             // All share one pool, because all connections must be reopened together if somebody replaces the file
             Database file = new Database(ConnectionPool.to(location, settings, true), Dialect.SQLITE, place, names);
-            return new StoreConnections(file, file, file);
+            return new StoreConnections(file, file, file, file);
         }
-        return of(
-                new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names),
-                new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names));
+        Supplier<Database> server =
+                () -> new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names);
+        return of(server.get(), server.get(), server.get());
     }
 
-    private static StoreConnections of(Database saves, Database heartbeats) {
+    private static StoreConnections of(Database saves, Database heartbeats, Database keys) {
         return new StoreConnections(
-                saves, heartbeats.withStrictTimeout(InstanceTable.TIMEOUT), saves.withoutIdleConnections());
+                saves,
+                heartbeats.withStrictTimeout(InstanceTable.TIMEOUT),
+                saves.withoutIdleConnections(),
+                keys.withStrictTimeout(KeyLookups.TIMEOUT));
     }
 
     void close() {
+        keys.disconnect();
         heartbeats.disconnect();
         saves.disconnect();
     }

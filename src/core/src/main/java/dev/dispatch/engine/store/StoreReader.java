@@ -9,38 +9,22 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Looks up what only the store knows: ended workers, and the backlog of the outbox. Thread-safe. */
 public final class StoreReader {
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Database database;
     private final WorkerQueries queries;
-    private final boolean hasOutbox;
 
-    /** Has at most one thread. So all lookups together need one connection, and they never join the transaction or tenant of a caller. */
-    private final ExecutorService lookups;
+    private final LookupThread lookups;
 
-    StoreReader(Database database, boolean hasOutbox) {
+    StoreReader(Database database) {
         this.database = database;
         this.queries = new WorkerQueries(database);
-        this.hasOutbox = hasOutbox;
-        CustomizableThreadFactory threads = new CustomizableThreadFactory("worker-store-lookup-");
-        threads.setDaemon(true);
-        this.lookups = new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), threads);
+        this.lookups = new LookupThread("worker-store-lookup-", database.place);
     }
 
     /**
@@ -70,7 +54,7 @@ public final class StoreReader {
 
     /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */
     public List<OutboxBacklog> outboxBacklog() {
-        return hasOutbox ? lookUp(new OutboxTable(database)::backlog) : List.of();
+        return lookUp(new OutboxTable(database)::backlog);
     }
 
     /** Whether no valid name can contain this text. A database may refuse such a text as a parameter. */
@@ -79,31 +63,14 @@ public final class StoreReader {
     }
 
     private <T> T lookUp(Callable<T> query) {
-        Future<T> answer;
         try {
-            answer = lookups.submit(query);
-        } catch (RejectedExecutionException e) {
-            throw new WorkersUnavailableException("The application has stopped", e);
-        }
-        try {
-            return answer.get(LOOKUP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof StoreException failure) {
-                throw new WorkersUnavailableException(String.valueOf(failure.getMessage()), failure);
-            }
-            throw new IllegalStateException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new WorkersUnavailableException(
-                    "%s did not answer within %s s".formatted(database.place, LOOKUP_TIMEOUT.toSeconds()), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new WorkersUnavailableException("Interrupted while waiting for the store", e);
-        } finally {
-            answer.cancel(false); // an interrupt would close the file of H2
+            return lookups.call(query);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
         }
     }
 
     void close() {
-        lookups.shutdown();
+        lookups.close();
     }
 }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.Roster;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Fills rosters from {@code dispatch_workers}, by keyset pagination over the primary key. Not thread-safe. */
+/** Fills rosters from {@code dispatch_workers}, by keyset pagination over the primary key, and adds their messages. Not thread-safe. */
 final class WorkerRowLoader {
     /** Sorts before all names. It is not empty, because some databases take an empty text for null. */
     private static final String BEFORE_NAMES = " ";
@@ -58,7 +59,10 @@ final class WorkerRowLoader {
      * a page ends in a roster that is not wanted, the next page skips to the next wanted one.
      */
     void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        Map<RosterId, List<OutboxReceipt>> outbox = new OutboxTable(database).receipts();
+        Map<RosterId, List<OutboxReceipt>> outbox = new OutboxTable(database).holdingRows();
+        // The size of messages says nothing about that of states
+        Map<RosterId, List<Envelope>> messages =
+                MessageTable.load(database, empty.keySet(), new BatchSize(), () -> receiver.accept(Map.of()));
         NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>(empty);
         String after = BEFORE_NAMES;
         while (!rest.isEmpty()) {
@@ -78,7 +82,12 @@ final class WorkerRowLoader {
                     : database.dialect().pagesWithinFirstColumn()
                             ? rest.headMap(new RosterId(kind, Integer.MAX_VALUE))
                             : rest;
-            complete.forEach((id, roster) -> outbox.getOrDefault(id, List.of()).forEach(roster::holdForOutbox));
+            complete.forEach((id, roster) -> {
+                messages.getOrDefault(id, List.of())
+                        .forEach(message -> roster.messages().restore(message, now));
+                messages.remove(id);
+                outbox.getOrDefault(id, List.of()).forEach(roster::holdForOutbox);
+            });
             receiver.accept(new TreeMap<>(complete));
             complete.clear();
         }

@@ -51,8 +51,10 @@ final class WorkerSchema {
                             WorkerColumn.ATTEMPTS)));
 
     /** The scripts that follow in all databases. Add a new script at the end. */
-    private static final List<Script> LATER_SCRIPTS =
-            List.of(new Script("fenced_saves", List.of("dispatch_marks", "dispatch_views"), List.of()));
+    private static final List<Script> LATER_SCRIPTS = List.of(new Script(
+            "fenced_saves",
+            List.of("dispatch_marks", "dispatch_views", "dispatch_messages", "dispatch_keys"),
+            List.of()));
 
     /** All tables but the history. */
     static final List<String> TABLES = Stream.concat(

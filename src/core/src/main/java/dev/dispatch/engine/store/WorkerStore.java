@@ -1,12 +1,13 @@
 package dev.dispatch.engine.store;
 
-import dev.dispatch.engine.mailbox.StoredKeys;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.mailbox.StoredKeys;
 import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxTable;
+import dev.dispatch.engine.outbox.RelayNotifier;
 import dev.dispatch.engine.registry.DurableCallClient;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
@@ -46,6 +47,7 @@ public final class WorkerStore {
     private final StoreConnections connections;
     private final InstanceTable instances;
     private final StoreReader reader;
+    private final KeyLookups keys;
     private final @Nullable OutboxInserter outbox;
     private @Nullable Acknowledgments acknowledgments;
 
@@ -63,7 +65,8 @@ public final class WorkerStore {
         this.loop = new CommitLoop(
                 table, settings.acknowledge(), status, failures, InstantSource.system(), System::nanoTime);
         this.instances = new InstanceTable(new WorkerSchema(connections.heartbeats(), settings.initializeSchema()));
-        this.reader = new StoreReader(connections.lookups(), outbox != null);
+        this.reader = new StoreReader(connections.lookups());
+        this.keys = new KeyLookups(connections.keys(), status::outage);
     }
 
     /**
@@ -112,7 +115,7 @@ public final class WorkerStore {
     }
 
     public StoredKeys keys() {
-        return (kind, name, key, now) -> false;
+        return keys;
     }
 
     public StoreReader reader() {
@@ -158,6 +161,11 @@ public final class WorkerStore {
      */
     public void start(Map<String, Rosters> kinds, Map<String, Duration> keepEnded) {
         table.setKinds(keepEnded);
+        // All kinds share the same partitions, so the rosters of any kind reach all owners
+        kinds.values().stream()
+                .findAny()
+                .map(RelayNotifier::new)
+                .ifPresent(owners -> loop.setFollowUpListener(owners::wake));
         loop.serve(kinds);
         loop.start();
     }
@@ -176,11 +184,9 @@ public final class WorkerStore {
         return outbox;
     }
 
-    /** Begins to apply the rows of the outbox, if there is one. */
+    /** Begins to apply the rows of the outbox. Each type of store has such rows, because saves write the follow-ups of turns there. */
     public void startRelay(Map<String, OutboxRelay.Kind> kinds) {
-        if (outbox != null) {
-            loop.setRelay(new OutboxRelay(new OutboxTable(connections.saves()), kinds, InstantSource.system()));
-        }
+        loop.setRelay(new OutboxRelay(new OutboxTable(connections.saves()), kinds, InstantSource.system()));
     }
 
     /** The file, URL or database, for messages. */
@@ -205,6 +211,7 @@ public final class WorkerStore {
     /** Disconnects, and ends the threads of the store without a last save. */
     public void close() {
         reader.close();
+        keys.close();
         loop.abort();
         connections.close();
     }

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The table {@code dispatch_workers} as the save loop uses it. {@link WorkerColumn} lists its columns, {@link WorkerRowLoader}
+ * The tables of workers and their mail, as the save loop uses them. {@link WorkerRowLoader}
  * loads rosters, and {@link SaveTransaction} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 class WorkerTable implements FencedTable {
@@ -35,6 +35,7 @@ class WorkerTable implements FencedTable {
     private final WorkerRowLoader pages;
     private final EmbeddedDatabaseCommits embedded;
     private final EndedWorkerCleanup cleanup;
+    private final ExpiredKeyCleanup keyCleanup;
     private final QueryableStateMigration stateMigration;
     private final BatchSize batchSize = new BatchSize();
 
@@ -56,6 +57,7 @@ class WorkerTable implements FencedTable {
         this.pages = new WorkerRowLoader(database, batchSize);
         this.embedded = new EmbeddedDatabaseCommits(database);
         this.cleanup = new EndedWorkerCleanup(database);
+        this.keyCleanup = new ExpiredKeyCleanup(database);
         this.stateMigration = new QueryableStateMigration(database);
     }
 
@@ -99,6 +101,9 @@ class WorkerTable implements FencedTable {
         }
 
         cleanup.deleteOld(loaded, now);
+        if (!loaded.isEmpty()) {
+            keyCleanup.deleteExpired(now);
+        }
         return Set.of();
     }
 
@@ -139,6 +144,7 @@ class WorkerTable implements FencedTable {
             }
             commit.addRows(roster.getKey(), checkpoint);
             checkpoint.workers().forEach(batchSize::observe);
+            checkpoint.mail().messages().forEach(batchSize::observe);
         }
         Outcome outcome = embedded.run(commit);
         if (isolated != null && outcome instanceof Committed) {

@@ -1,5 +1,5 @@
 /**
- * The tables of an application: its workers, the marks of their rosters, and its instances. {@link WorkerStore} opens them, and
+ * The tables of an application: its workers, their messages and keys, the marks of their rosters, and its instances. {@link WorkerStore} opens them, and
  * connects them to the save loop. {@link WorkerColumn} maps a worker to its row, and says how to add a column.
  */
 @NullMarked

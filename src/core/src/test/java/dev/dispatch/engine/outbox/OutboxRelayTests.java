@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,25 +46,13 @@ class OutboxRelayTests {
         when(kind.isWritable()).then(call -> isWritable);
         NewWorker worker = new NewWorker("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
         List<PendingRow> page = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> new PendingRow(ROSTER, new OutboxReceipt("Ada", id, 0), "ENLIST", worker, 1, id < 3))
+                .mapToObj(id -> new PendingRow(
+                        ROSTER, new OutboxReceipt("Ada", id, 0), "ENLIST", worker, null, 1, id < 3, false))
                 .toList();
 
-        new OutboxRelay((rosters, after, ofMany) -> page, Map.of(ROSTER.kind(), kind), InstantSource.system())
+        new OutboxRelay((rosters, backoff) -> OutboxPage.of(page), Map.of(ROSTER.kind(), kind), InstantSource.system())
                 .apply(Map.of(ROSTER, stored), requests);
 
         assertThat(Objects.requireNonNull(roster.checkpoint()).receipts()).hasSize(applied);
-    }
-
-    @Test
-    void cursorPassesWaitingRowsAndReturnsAfterAsManyOthers() {
-        OutboxCursor cursor = new OutboxCursor();
-
-        cursor.advance(500, 0, 500);
-        cursor.advance(1_000, 0, 500);
-        cursor.advance(1_500, 500, 0);
-        assertThat(cursor.after()).isEqualTo(1_500);
-
-        cursor.advance(2_000, 500, 0);
-        assertThat(cursor.after()).isEqualTo(OutboxCursor.START);
     }
 }

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -194,16 +194,16 @@ class ApplicationDatabaseTests {
                 name,
                 new NewWorker(
                         name, "\"🦸\"".getBytes(StandardCharsets.UTF_8), WorkerEntry.Deadline.planned(2, 3), "trace"));
-        Function<Long, List<PendingRow>> rows =
-                after -> new OutboxTable(table.database()).readPage(Set.of(SITES), after, 9, false);
+        Supplier<List<PendingRow>> rows = () -> new OutboxTable(table.database())
+                .readOldest(Set.of(SITES), 9, false)
+                .orElseThrow();
         TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(pool));
         transaction.executeWithoutResult(
                 status -> Stream.of("ada", "Ada", "Adá").map(row).forEach(outbox::add));
 
         assertThat(outbox.addBehindOthers(row.apply("ADA"))).isFalse();
         assertThat(outbox.addBehindOthers(row.apply("Ada"))).isTrue();
-        List<PendingRow> committed =
-                rows.apply(rows.apply(OutboxCursor.START).get(0).receipt().id());
+        List<PendingRow> committed = rows.get().stream().skip(1).toList();
         assertThat(committed).map(PendingRow::isFollowed).containsExactly(true, false, false);
         assertThat(committed).map(each -> each.worker().name()).containsExactly("Ada", "Adá", "Ada");
         assertThat(committed.get(0).worker().state())
@@ -222,9 +222,7 @@ class ApplicationDatabaseTests {
             if (database != TestDatabase.SQLITE) {
                 save.run();
             }
-            assertThat(rows.apply(OutboxCursor.START))
-                    .map(each -> each.worker().name())
-                    .containsExactly("ada");
+            assertThat(rows.get()).map(each -> each.worker().name()).containsExactly("ada");
         });
     }
 

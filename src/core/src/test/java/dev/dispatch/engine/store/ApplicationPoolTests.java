@@ -9,7 +9,6 @@ import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
@@ -208,7 +207,7 @@ class ApplicationPoolTests {
         WorkerTable table =
                 TestDatabase.table(new ApplicationDatabase(new TransactionAwareDataSourceProxy(database) {}));
         table.open();
-        StoreReader reader = new StoreReader(table.database(), false);
+        StoreReader reader = new StoreReader(table.database());
         save(table);
 
         new TransactionTemplate(new DataSourceTransactionManager(database)).executeWithoutResult(transaction -> {
@@ -272,7 +271,9 @@ class ApplicationPoolTests {
                 });
             });
 
-            assertThat(new OutboxTable(table.database()).readPage(Set.of(sites), OutboxCursor.START, 1, false))
+            assertThat(new OutboxTable(table.database())
+                            .readOldest(Set.of(sites), 1, false)
+                            .orElseThrow())
                     .singleElement()
                     .matches(PendingRow::isFollowed);
         }

@@ -2,7 +2,6 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
@@ -106,15 +105,18 @@ class QueryPlanTests {
 
     /** Empties the outbox with the statements of the relay and the saves. */
     private void relay() {
-        List<PendingRow> rows =
-                new OutboxTable(table.database()).readPage(Set.of(MAILS), OutboxCursor.START, PAGE, false);
+        List<PendingRow> rows = new OutboxTable(table.database())
+                .readOldest(Set.of(MAILS), PAGE, false)
+                .orElseThrow();
         while (!rows.isEmpty()) {
             List<OutboxReceipt> page = rows.stream().map(PendingRow::receipt).toList();
             Checkpoints.save(
                     table,
                     Map.of(MAILS, page.stream().map(row -> ended(row.name())).toList()),
                     Map.of(MAILS, page));
-            rows = new OutboxTable(table.database()).readPage(Set.of(MAILS), OutboxCursor.START, PAGE, true);
+            rows = new OutboxTable(table.database())
+                    .readOldest(Set.of(MAILS), PAGE, true)
+                    .orElseThrow();
         }
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.dispatch.engine.outbox.OutboxCursor;
 import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.roster.RosterId;
@@ -81,10 +80,14 @@ class ReadReplicaTests {
         assertThat(sql.queryForList("SELECT name FROM dispatch_outbox", String.class))
                 .as("an ordinary read")
                 .containsExactly("Applied");
-        assertThat(new OutboxTable(table.database()).readPage(Set.of(ITEMS), OutboxCursor.START, 9, false))
+        assertThat(new OutboxTable(table.database())
+                        .readOldest(Set.of(ITEMS), 9, false)
+                        .orElseThrow())
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
-        assertThat(new OutboxTable(table.database()).readPage(Set.of(ITEMS), OutboxCursor.START, 9, true))
+        assertThat(new OutboxTable(table.database())
+                        .readOldest(Set.of(ITEMS), 9, true)
+                        .orElseThrow())
                 .map(each -> each.worker().name())
                 .containsExactly("Waiting");
         assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();

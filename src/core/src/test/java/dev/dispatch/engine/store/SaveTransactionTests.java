@@ -88,7 +88,7 @@ class SaveTransactionTests {
         sql.update(
                 "INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, next_turn_at, schedule) VALUES ('sites', 5, 'Bob', 'RUN', 1, 0, 0)");
         return Objects.requireNonNull(
-                new OutboxTable(table.database()).receipts().get(SITES));
+                new OutboxTable(table.database()).holdingRows().get(SITES));
     }
 
     private List<?> content() {
@@ -112,7 +112,7 @@ class SaveTransactionTests {
         assertThat(open().marks(Set.of(SITES, OTHER_SITES, MAILS)))
                 .isEqualTo(Map.of(SITES, mark(2), OTHER_SITES, mark(3), MAILS, mark(1)));
         assertThat(living()).containsExactly("Ada", "Bob", "Eve");
-        assertThat(new OutboxTable(table.database()).receipts()).isEmpty();
+        assertThat(new OutboxTable(table.database()).holdingRows()).isEmpty();
     }
 
     @Test

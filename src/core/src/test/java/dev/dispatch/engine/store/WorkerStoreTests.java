@@ -131,7 +131,7 @@ class WorkerStoreTests {
             }
         };
         store = new WorkerStore(
-                        new StoreConnections(database, database, database),
+                        new StoreConnections(database, database, database, database),
                         table,
                         null,
                         TestSettings.of().store(),

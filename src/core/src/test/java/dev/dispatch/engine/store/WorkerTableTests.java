@@ -387,7 +387,7 @@ class WorkerTableTests {
     }
 
     private StoreReader reader() {
-        return new StoreReader(table.database(), false);
+        return new StoreReader(table.database());
     }
 
     @Test

@@ -6,7 +6,7 @@ import dev.dispatch.engine.table.NameIndex;
 import java.util.function.BooleanSupplier;
 
 /** Applies each row of the outbox to a roster once, and keeps a worker's next turn from overtaking its waiting rows. */
-final class OutboxHandler {
+public final class OutboxHandler {
     /** The longest time for which a turn waits for rows of the outbox, such as while the database is away. */
     private static final long TIMEOUT_MILLIS = 60_000;
 
@@ -25,6 +25,26 @@ final class OutboxHandler {
 
     /** See {@link WorkerRoster#applyOutboxRow}. */
     boolean apply(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
+        return apply(row, from, change, isFollowed, true, now);
+    }
+
+    /** Like {@link WorkerRoster#applyOutboxRow}. But a message that must wait releases its worker, because only the worker can make room for it. */
+    public boolean applyMessage(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
+        return apply(row, from, change, isFollowed, false, now);
+    }
+
+    /** Whether this replica has applied a row that no save has deleted yet. */
+    public boolean hasApplied(OutboxReceipt row) {
+        return changes.log().hasReceipt(row);
+    }
+
+    private boolean apply(
+            OutboxReceipt row,
+            Mark from,
+            BooleanSupplier change,
+            boolean isFollowed,
+            boolean holdsWhileWaiting,
+            long now) {
         SaveLog log = changes.log();
         if (!log.storedMark().equals(from)) {
             return false;
@@ -34,7 +54,8 @@ final class OutboxHandler {
         if (isApplied && !wasApplied) {
             log.addReceipt(row);
         }
-        hold(row.name(), isApplied && !isFollowed ? 0 : now + TIMEOUT_MILLIS);
+        boolean holds = isApplied ? isFollowed : holdsWhileWaiting;
+        hold(row.name(), holds ? now + TIMEOUT_MILLIS : 0);
         return isApplied;
     }
 

@@ -217,6 +217,10 @@ public final class WorkerRoster extends Roster {
 
     // The outbox
 
+    public OutboxHandler outbox() {
+        return outbox;
+    }
+
     /**
      * Applies a row of the outbox at most once. Returns true if the row is applied now or was applied before.
      *

@@ -1,0 +1,89 @@
+package dev.dispatch.engine.outbox;
+
+import dev.dispatch.engine.mailbox.Message;
+import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.OutboxReceipt;
+import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.OutboxRow;
+import dev.dispatch.engine.roster.application.WorkerRoster;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns rows of the outbox into commands, and warns once of rows that it cannot read. Not thread-safe. */
+final class RowCommands {
+
+    private static final int MAX_LOGGED = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
+
+    private final Set<String> unknownOperations = new HashSet<>();
+    private final Set<OutboxReceipt> damaged = new HashSet<>();
+
+    /** {@code replaced} is the living worker for a put; else null. */
+    ApplyOutbox.Change change(
+            OutboxRelay.Kind kind,
+            PendingRow row,
+            @Nullable OutboxReceipt previous,
+            @Nullable WorkerSnapshot replaced,
+            long now) {
+        boolean isMessage = row.is(OutboxRow.Operation.SEND);
+        int success = replaced == null ? 1 : WorkerRoster.UpdateResult.MADE.ordinal();
+        int expected = isMessage || row.is(OutboxRow.Operation.PUT) ? success : ApplyOutbox.ANY;
+        return new ApplyOutbox.Change(
+                row.receipt(), previous, command(kind, row, replaced, now), expected, isMessage, row.isFollowed());
+    }
+
+    /** Null if this instance cannot apply the row. */
+    private @Nullable RosterCommand<Integer> command(
+            OutboxRelay.Kind kind, PendingRow row, @Nullable WorkerSnapshot replaced, long now) {
+        Optional<OutboxRow.Operation> operation = OutboxRow.Operation.named(row.operation());
+        if (operation.isEmpty()) {
+            if (unknownOperations.add(row.operation())) {
+                log.warn(
+                        "dispatch_outbox has the operation {}, which this version does not know, first for {} ({}); "
+                                + "such workers wait until a newer version runs, or until you delete these rows",
+                        row.operation(),
+                        row.worker().name(),
+                        row.roster().kind());
+            }
+            return null;
+        }
+        UUID id = UUID.randomUUID();
+        WorkerSelection named = WorkerSelection.named(List.of(row.worker().name()));
+        return switch (operation.get()) {
+            case ENLIST, PUT ->
+                replaced != null
+                        ? kind.replacement(replaced, row.worker())
+                        : new WorkerCommand.EnlistWorkers(id, NewWorkers.of(List.of(row.worker())), row.enlistAt());
+            case SEND -> forward(kind, row, now);
+            case RUN -> new WorkerCommand.ControlWorkers(id, named, WorkerRoster.Control.RUN, now);
+            case TERMINATE -> new RosterCommand.Terminate(id, named, now);
+        };
+    }
+
+    private @Nullable ForwardMessage forward(OutboxRelay.Kind kind, PendingRow row, long now) {
+        Message message = row.message();
+        if (message == null) {
+            if (damaged.size() < MAX_LOGGED && damaged.add(row.receipt())) {
+                log.warn(
+                        "Row {} of dispatch_outbox has a damaged message for {} ({}); the later rows of this worker wait until you correct or delete it",
+                        row.receipt().id(),
+                        row.worker().name(),
+                        row.roster().kind());
+            }
+            return null;
+        }
+        // A full mailbox must not delay a terminate, which turns these messages into dead letters
+        int limit = row.isTerminated() ? Integer.MAX_VALUE : kind.maxMessages();
+        return new ForwardMessage(message, row.worker().state().length == 0 ? null : row.worker(), limit, now);
+    }
+}

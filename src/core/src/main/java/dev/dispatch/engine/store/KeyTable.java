@@ -1,0 +1,66 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.mailbox.UsedKey;
+import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.Upsert;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rows of {@code dispatch_keys}. A row is found by a digest of the name and the key. So keys compare exactly in each database, and
+ * a long key fits into an index of MySQL.
+ */
+final class KeyTable {
+
+    static final Upsert UPSERT = new Upsert("dispatch_keys", "digest, kind, name, idempotency_key, expires_at", 2);
+
+    /** The primary key. */
+    record Id(String digest, String kind) {
+
+        static Id of(String kind, String name, String key) {
+            byte[] text = (name + '\0' + EscapedText.escape(key)).getBytes(StandardCharsets.UTF_8);
+            try {
+                byte[] digest = MessageDigest.getInstance("SHA-256").digest(text);
+                return new Id(Base64.getUrlEncoder().withoutPadding().encodeToString(digest), kind);
+            } catch (NoSuchAlgorithmException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    private KeyTable() {}
+
+    static @Nullable Object[] write(String kind, UsedKey key) {
+        return new @Nullable Object[] {
+            Id.of(kind, key.name(), key.key()).digest(),
+            kind,
+            key.name(),
+            EscapedText.escape(key.key()),
+            key.expiresAt()
+        };
+    }
+
+    /** When these keys expire, if they are stored. There must be at least one. */
+    static Map<Id, Long> findExpiries(Database database, List<Id> keys) {
+        String select = "SELECT digest, kind, expires_at FROM dispatch_keys WHERE digest IN (?"
+                + ",?".repeat(keys.size() - 1) + ")";
+        return database.query(jdbc -> {
+            Map<Id, Long> expiries = new HashMap<>();
+            database.dialect()
+                    .committedOnly(jdbc)
+                    .query(
+                            select,
+                            row -> {
+                                expiries.put(new Id(row.getString(1), row.getString(2)), row.getLong(3));
+                            },
+                            keys.stream().map(Id::digest).toArray());
+            return expiries;
+        });
+    }
+}
