@@ -2,14 +2,14 @@ package dev.dispatch.worker;
 
 /**
  * Changes of workers that take effect when the caller's transaction commits, and never if it rolls back. Changes of one name take effect
- * in the order of the calls.
+ * in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; what this page says of transactions does not apply there.
  *
  * <p>With {@code dispatch.store.type=application} and a transaction on that database, a change survives any crash, and takes effect some
  * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it.
  *
  * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them.
  *
- * <p>A method throws an {@link IllegalArgumentException} if the name or state is invalid, and an {@link IllegalStateException} in a
+ * <p>A method throws an {@link IllegalArgumentException} if the name, state or message is invalid, and an {@link IllegalStateException} in a
  * read-only transaction. If the database fails, it throws Spring's {@code DataAccessException}, as any statement of the transaction does.
  */
 public interface OnCommit<S> {
@@ -26,7 +26,13 @@ public interface OnCommit<S> {
     /** Removes a worker, if there is one of this name. */
     void terminate(String name);
 
-    /** Sends a message. It waits while the mailbox is full, and becomes a dead letter if there is no worker and no initial state. */
+    /**
+     * Sends a message. It becomes a dead letter if there is no such worker then, and {@link Receiver#initial} has returned null. This method
+     * always asks for that initial state, in the calling thread.
+     *
+     * <p>A full mailbox never refuses the message. The message waits for room, and so do later changes of that name, unless one of them is a
+     * {@link #terminate}. A message that is sent at once or by a callback has no place to wait, so it exceeds {@code max-messages} instead.
+     */
     default void send(String name, WorkerMessage<S> message) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");
     }

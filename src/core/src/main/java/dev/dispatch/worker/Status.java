@@ -4,7 +4,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot of a worker.
+ * A snapshot of a worker. Its state includes a message only after that message is handled. {@code nextTurn} and {@code lastFailure} describe
+ * the scheduled turn, and ignore messages.
  *
  * @param center an alias of {@link #instance}
  * @param nextTurn null if none is due before somebody updates or runs the worker

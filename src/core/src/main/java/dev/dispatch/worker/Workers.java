@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * by then, so it also survives a crash of all. While the store is away, methods return as soon as the backups have the change. The setting
  * {@code dispatch.store.acknowledge} chooses other rules.
  *
- * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state is too large or would not
+ * <p>A method throws an {@link IllegalArgumentException}, and changes nothing, if a new name is invalid, or if a state or message is too large or would not
  * come back equal from JSON.
  */
 public interface Workers<S> {
@@ -38,17 +38,53 @@ public interface Workers<S> {
         }
     }
 
-    /** Puts a message into the mailbox of a worker. */
+    /**
+     * Puts a message into the mailbox of a worker, and returns without waiting for {@link Receiver#receive}. The message changes the state exactly
+     * once, or becomes a dead letter. A worker handles the messages that one thread sends by this method in order. A paused worker keeps its messages.
+     *
+     * <p>The message is sent even if the caller's transaction or turn fails later, so this method warns once if it is called there. Use
+     * {@link #onCommit} or {@link #afterTurn} instead.
+     *
+     * @throws NoSuchElementException if there is no such worker, and {@link Receiver#initial} returns null
+     * @throws MailboxFullException if the mailbox already has {@code max-messages} messages
+     * @throws IllegalArgumentException if the kind does not receive this message, or if the message or its key is invalid
+     */
     default void send(String name, WorkerMessage<S> message) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");
     }
 
-    /** Sends a message, waits until it is handled, and returns the new state. */
+    /**
+     * Sends a message, waits until it is handled, and returns the state after it. The message gets one attempt. If its
+     * {@linkplain WorkerMessage#idempotencyKey key} is a repeat, this method returns the present state. It refuses the same messages as {@link #send}.
+     *
+     * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
+     *
+     * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no dead letter then
+     * @throws WorkersUnavailableException if the worker is paused, if the thread is interrupted, or if there is no outcome within the
+     *     {@code timeout} of the kind plus five seconds. The message may still be handled, and becomes a dead letter if it then fails. Give it an
+     *     idempotency key to make a retry safe
+     * @throws UnreadableStateException if the message is handled, but another version has written a state that does not fit the type
+     * @throws IllegalStateException if called from a turn or a writing transaction, where it could deadlock
+     */
     default S call(String name, WorkerMessage<S> message) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement call(); TestWorkers does");
     }
 
-    /** Changes that take effect if and only if this attempt commits. */
+    /**
+     * Changes of these workers that take effect if and only if the attempt of a turn or message commits. That turn may belong to any kind:
+     *
+     * <pre>{@code
+     * public Order receive(Order order, Paid paid, Turn turn) {
+     *     shipments.afterTurn(turn).enlist(turn.name(), new Shipment(order.address()));
+     *     return order.paid();
+     * }
+     * }</pre>
+     *
+     * <p>The changes are as safe as the new state. Each takes effect once, shortly after the turn, and those of one name take effect in the order of
+     * the calls. They ignore the transactions of Spring. After the turn has ended, the methods of the result throw an {@link IllegalStateException}.
+     *
+     * @param turn as Dispatch has passed it to the running method
+     */
     default OnCommit<S> afterTurn(Turn turn) {
         throw new UnsupportedOperationException(
                 getClass().getName() + " does not implement afterTurn(); TestWorkers does");
@@ -72,7 +108,8 @@ public interface Workers<S> {
 
     /**
      * Changes the state of a worker between two turns, and returns the new state. The function runs in the calling thread and is retried
-     * on a conflict, so it must have no side effects. Waits for a running turn, up to the timeout of the kind.
+     * on a conflict, so it must have no side effects. Waits for a running turn or message, up to the timeout of the kind. It does not wait for
+     * the other messages in the mailbox.
      *
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type
@@ -93,6 +130,6 @@ public interface Workers<S> {
     /** Ends a pause, and returns false if there is no such worker. */
     boolean resume(String name);
 
-    /** Removes a worker, and returns false if there is none of this name. */
+    /** Removes a worker, and returns false if there is none of this name. Its waiting messages become dead letters. */
     boolean terminate(String name);
 }

@@ -2,20 +2,27 @@ package dev.dispatch.engine.boot;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.boot.KindDirectory.Description;
+import dev.dispatch.engine.call.FollowUpDelivery;
+import dev.dispatch.engine.call.FollowUpForwarder;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.engine.mailbox.StoredKeys;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.NamingStrategyCheck;
+import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -24,11 +31,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * Starts and stops what each kind needs at this instance: its rosters, its {@link TurnLoopLifecycle}, its {@link KindClient} and its share of the store.
@@ -42,6 +55,8 @@ final class RunningKinds {
     /** The Hazelcast map of the stack traces of all kinds. */
     static final String STACK_TRACE_MAP = "stack-traces";
 
+    private static final int FORWARDING_THREADS = 2;
+
     private record Running(KindClient<?> client, TurnLoopLifecycle<?> turns) {}
 
     private final HazelcastInstance member;
@@ -51,7 +66,14 @@ final class RunningKinds {
     private final InstantSource clock;
     private final InstantSource clusterClock;
     private final Optional<WorkerStore> store;
-    private final HeapBudget heap;
+    private final KindClient.Context calls;
+    private final WorkerEvents events;
+
+    /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
+    private final ScheduledExecutorService forwarding = new ScheduledThreadPoolExecutor(
+            FORWARDING_THREADS,
+            new CustomizableThreadFactory("worker-follow-ups-"),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     private final Map<String, RosterClient> rosterClients = new ConcurrentHashMap<>();
     private final List<RosterMerges> merges = new CopyOnWriteArrayList<>();
@@ -73,7 +95,25 @@ final class RunningKinds {
         this.clusterClock = engine.getBean("clusterClock", InstantSource.class);
         this.clock = clock;
         this.store = store;
-        this.heap = HeapBudget.of(instances, properties, rosterClients.values());
+        this.events = engine.getBean(WorkerEvents.class);
+        HeapBudget heap = HeapBudget.of(instances, properties, rosterClients.values());
+        FollowUpForwarder followUps = new FollowUpForwarder(
+                new FollowUpDelivery(this::findForFollowUps, clock), this::forwardLater, failures.of("follow-ups"));
+        this.calls = new KindClient.Context(
+                store, heap::reserve, Acknowledgments.of(member, instances.process()), followUps);
+    }
+
+    private FollowUpDelivery.@Nullable Kind findForFollowUps(String kind) {
+        return all.stream()
+                .map(Running::client)
+                .filter(client -> client.kind().name().equals(kind))
+                .findAny()
+                .map(client -> new FollowUpDelivery.Kind(client.kind(), client.rosters()))
+                .orElse(null);
+    }
+
+    private void forwardLater(Runnable task, Duration delay) {
+        var unused = forwarding.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /**
@@ -115,15 +155,20 @@ final class RunningKinds {
     private Running startKind(KindClient<?> kind, List<PoolGate> pools) {
         RosterClient rosterClient = rosterClient(kind.kind().name());
         Committer committer = store.map(WorkerStore::commitLoop).orElse(null);
+        StoredKeys keys = store.map(WorkerStore::keys).orElse(null);
+        NewsListener listener = (name, roster, news) -> {
+            kind.onNews(roster, news);
+            events.on(name, roster, news);
+        };
         TurnLoopLifecycle<?> turns = new TurnLoopLifecycle<>(
                 kind.kind(),
                 rosterClient,
                 new TurnLoopLifecycle.Context(
-                        member, watch.orElseThrow(), committer, pools, clock, clusterClock, failures));
+                        member, watch.orElseThrow(), committer, pools, clock, clusterClock, failures, keys, listener));
         Running running = new Running(kind, turns);
-        all.add(running);
         kind.kind().observer().stackTraces().shareIn(member.getMap(STACK_TRACE_MAP));
-        kind.open(rosterClient, store, heap::reserve);
+        kind.open(rosterClient, calls);
+        all.add(running);
         turns.start();
         return running;
     }
@@ -201,6 +246,7 @@ final class RunningKinds {
 
     /** Refuses all calls with this message, and interrupts all turns. */
     void abort(String message) {
+        forwarding.shutdownNow();
         for (Running kind : all) {
             kind.client().refuse(message);
             kind.turns().endTurns();
@@ -212,6 +258,7 @@ final class RunningKinds {
     void stop() {
         foreign.ifPresent(ForeignKinds::stop);
         all.forEach(kind -> kind.client().refuse("This instance is stopping, and accepts no more calls"));
+        forwarding.shutdownNow();
         for (Running kind : all) {
             kind.client().close(); // before the last save, which must contain each acknowledged call
             kind.turns().stop();

@@ -1,22 +1,26 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.Gate;
+import dev.dispatch.engine.mailbox.Message;
+import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
-final class ClusterRosters implements RosterAccess {
-    private record Connection(RosterAccess client, LongConsumer reserveHeap, Gate gate) {}
+final class ClusterRosters implements RosterAccess, ReplySource {
+    private record Connection(RosterAccess client, ReplySource replies, LongConsumer reserveHeap, Gate gate) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -25,8 +29,8 @@ final class ClusterRosters implements RosterAccess {
     private volatile @Nullable String refusal;
 
     /** Accepts calls from now on. */
-    void open(RosterAccess client, LongConsumer reserveHeap, Gate gate) {
-        connection = new Connection(client, reserveHeap, gate);
+    void open(RosterAccess client, ReplySource replies, LongConsumer reserveHeap, Gate gate) {
+        connection = new Connection(client, replies, reserveHeap, gate);
     }
 
     /** Refuses all further calls, with this message. */
@@ -87,6 +91,11 @@ final class ClusterRosters implements RosterAccess {
     @Override
     public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
         return connection().client().query(keys, query);
+    }
+
+    @Override
+    public Reply await(Function<Message.Caller, Message> send, Duration timeout) {
+        return connection().replies().await(send, timeout);
     }
 
     @Override

@@ -9,10 +9,13 @@ import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.WorkerPage;
 import dev.dispatch.engine.registry.WorkerPager;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.RosterNews;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.store.WorkerStore;
@@ -21,6 +24,7 @@ import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,29 +34,53 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KindClient<S> implements OutboxRelay.Kind {
 
+    /**
+     * The parts of an instance that the clients of all kinds share.
+     *
+     * @param reserveHeap throws unless a number of bytes fits into the heaps
+     */
+    public record Context(
+            Optional<WorkerStore> store,
+            LongConsumer reserveHeap,
+            Acknowledgments acknowledgments,
+            FollowUpForwarder followUps) {}
+
     private final WorkerKind<S> kind;
     private final ClusterRosters rosters = new ClusterRosters();
     private final KindWorkers<S> workers;
 
+    private volatile @Nullable Context context;
     private volatile @Nullable Gate gate;
     private volatile @Nullable WorkerPager pager;
 
     /** Creates a client whose calls fail until {@link #open}. */
     public KindClient(WorkerKind<S> kind, InstantSource clock) {
         this.kind = kind;
-        this.workers = new KindWorkers<>(kind, rosters, clock);
+        this.workers = new KindWorkers<>(kind, rosters, rosters, clock);
     }
 
-    /** Accepts calls from now on. {@code reserveHeap} throws unless a number of bytes fits into the heaps. */
-    public void open(RosterClient client, Optional<WorkerStore> store, LongConsumer reserveHeap) {
+    /** Accepts calls from now on. */
+    public void open(RosterClient client, Context shared) {
+        Optional<WorkerStore> store = shared.store();
+        context = shared;
         gate = client.gate();
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
         rosters.open(
                 store.map(opened -> opened.durableCalls(kind.name(), client)).orElse(client),
-                reserveHeap,
+                new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new),
+                shared.reserveHeap(),
                 client.gate());
+    }
+
+    /** Sends the replies of a roster to their callers, and forwards its follow-ups. Must follow {@link #open}. Does not block. */
+    public void onNews(int roster, RosterNews news) {
+        Context shared = Objects.requireNonNull(context);
+        shared.acknowledgments().sendUnsaved(news.replies());
+        if (news.hasFollowUps()) {
+            shared.followUps().wake(new RosterId(kind.name(), roster));
+        }
     }
 
     /** Refuses all further calls with this message. */
@@ -98,6 +126,11 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     @Override
     public boolean isWritable() {
         return Objects.requireNonNull(gate).isOpen();
+    }
+
+    @Override
+    public int maxMessages() {
+        return kind.settings().maxMessages();
     }
 
     @Override

@@ -2,42 +2,29 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.outbox.CurrentTransaction;
 import dev.dispatch.engine.outbox.OutboxWriter;
-import dev.dispatch.engine.registry.RosterAccess;
-import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.OutboxRow.Operation;
-import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Workers;
-import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The implementation of {@link OnCommit} for one kind. It checks each change, and writes it to the outbox in the
+ * The implementation of {@link Workers#onCommit}. It writes each change to the outbox in the
  * transaction of the caller. If that transaction cannot reach an outbox, a callback applies the change after the
  * commit. Thread-safe.
  */
-final class KindOnCommit<S> implements OnCommit<S> {
+final class KindOnCommit<S> extends DeferredChanges<S> {
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
-
-    private final String kind;
-    private final KindWorkers<S> workers;
-    private final RosterAccess rosters;
-    private final InstantSource clock;
 
     private final AtomicBoolean hasWarnedOfCallback = new AtomicBoolean();
 
     private volatile @Nullable OutboxWriter outbox;
 
-    KindOnCommit(String kind, KindWorkers<S> workers, RosterAccess rosters, InstantSource clock) {
-        this.kind = kind;
-        this.workers = workers;
-        this.rosters = rosters;
-        this.clock = clock;
+    KindOnCommit(KindWorkers<S> workers) {
+        super(workers);
     }
 
     void useOutbox(OutboxWriter writer) {
@@ -45,40 +32,11 @@ final class KindOnCommit<S> implements OnCommit<S> {
     }
 
     @Override
-    public void enlist(String name, S state) {
-        submit(Operation.ENLIST, encode(name, state), () -> workers.enlist(name, state));
-    }
-
-    @Override
-    public void put(String name, S state) {
-        submit(Operation.PUT, encode(name, state), () -> workers.put(name, state));
-    }
-
-    @Override
-    public void run(String name) {
-        submit(Operation.RUN, workers.encoder.checkName(name), null, () -> workers.run(name));
-    }
-
-    @Override
-    public void terminate(String name) {
-        submit(Operation.TERMINATE, workers.encoder.checkName(name), null, () -> workers.terminate(name));
-    }
-
-    private NewWorker encode(String name, S state) {
-        return workers.encoder.newWorker(
-                name, state, clock.millis(), 0, workers.encoder.kind().trace());
-    }
-
-    private void submit(Operation operation, NewWorker worker, Runnable plainCall) {
-        submit(operation, worker.name(), worker, plainCall);
-    }
-
-    private void submit(Operation operation, String name, @Nullable NewWorker worker, Runnable plainCall) {
-        OutboxRow row =
-                new OutboxRow(0, new RosterId(kind, rosters.key(name)), operation, clock.millis(), name, worker);
+    void submit(OutboxRow row, Runnable plainCall) {
+        String kind = row.roster().kind();
         boolean isFollowed = CurrentTransaction.mustJoin();
-        if (isFollowed && worker != null) {
-            workers.enlister.reserve(worker); // nothing can refuse it after the commit
+        if (isFollowed || row.operation() == Operation.SEND) { // the other plain calls reserve for themselves
+            reserveWorker(row);
         }
         OutboxWriter writer = outbox;
         if (writer != null && (isFollowed ? writer.add(row) : writer.addBehindOthers(row))) {
@@ -88,8 +46,8 @@ final class KindOnCommit<S> implements OnCommit<S> {
             plainCall.run();
             return;
         }
-        if (operation == Operation.PUT) {
-            workers.updater.requireReplaceable(name);
+        if (row.operation() == Operation.PUT) {
+            workers.updater.requireReplaceable(row.name());
         }
         if (writer != null && !hasWarnedOfCallback.getAndSet(true)) {
             log.warn(
@@ -104,8 +62,8 @@ final class KindOnCommit<S> implements OnCommit<S> {
                 // The caller would take an exception for a rollback
                 log.error(
                         "A transaction has committed, but its {} of {} ({}) failed; nothing retries it",
-                        operation,
-                        name,
+                        row.operation(),
+                        row.name(),
                         kind,
                         e);
             }

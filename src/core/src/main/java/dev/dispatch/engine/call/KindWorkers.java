@@ -8,6 +8,8 @@ import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.OnCommit;
 import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
 import java.util.Collections;
@@ -21,18 +23,19 @@ import java.util.stream.Stream;
 /** The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe. */
 public class KindWorkers<S> implements Workers<S> {
 
-    private final RosterAccess rosters;
-    private final InstantSource clock;
     private final RollbackWarnings rollbacks;
     private final WorkerReader<S> reader;
 
+    final RosterAccess rosters;
+    final InstantSource clock;
     final WorkerEncoder<S> encoder;
     final WorkerEnlister<S> enlister;
     final StateUpdater<S> updater;
+    final MessageSender<S> sender;
     final KindOnCommit<S> onCommit;
 
     @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
-    public KindWorkers(WorkerKind<S> kind, RosterAccess rosters, InstantSource clock) {
+    public KindWorkers(WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, InstantSource clock) {
         this.rosters = rosters;
         this.clock = clock;
         this.rollbacks = new RollbackWarnings(kind.name());
@@ -40,12 +43,29 @@ public class KindWorkers<S> implements Workers<S> {
         this.encoder = new WorkerEncoder<>(kind);
         this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, clock);
-        this.onCommit = new KindOnCommit<>(kind.name(), this, rosters, clock);
+        this.sender = new MessageSender<>(encoder, rosters, replies, clock);
+        this.onCommit = new KindOnCommit<>(this);
     }
 
     @Override
     public OnCommit<S> onCommit() {
         return onCommit;
+    }
+
+    @Override
+    public OnCommit<S> afterTurn(Turn turn) {
+        return new AfterTurn<>(this, turn);
+    }
+
+    @Override
+    public void send(String name, WorkerMessage<S> message) {
+        rollbacks.checkSend();
+        sender.send(name, message);
+    }
+
+    @Override
+    public S call(String name, WorkerMessage<S> message) {
+        return sender.call(name, message);
     }
 
     @Override
@@ -113,7 +133,7 @@ public class KindWorkers<S> implements Workers<S> {
                 > 0;
     }
 
-    static WorkerSelection named(String name) {
+    private static WorkerSelection named(String name) {
         return WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
     }
 }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StateUpdater<S> {
 
-    /** An update waits for the timeout of a turn, plus this time. */
-    private static final Duration EXTRA_WAIT = Duration.ofSeconds(5);
+    /** An update or a call waits for the timeout of a turn, plus this time. */
+    static final Duration EXTRA_WAIT = Duration.ofSeconds(5);
 
     private static final long MAX_BACKOFF_MILLIS = 200;
 
@@ -114,7 +114,7 @@ final class StateUpdater<S> {
     private WorkerRoster.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         rosters.reserve(Math.max(0, json.length - WorkerEntry.of(worker).state().length));
         WorkerCommand.UpdateWorker update = commands.forState(worker, before, state, json);
-        return WorkerRoster.UpdateResult.values()[rosters.change(KindWorkers.named(worker.name()), part -> update)];
+        return WorkerRoster.UpdateResult.values()[rosters.change(worker.name(), update)];
     }
 
     private static IllegalStateException busyInTurn(String name) {

@@ -1,14 +1,17 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.worker.WorkerMessage;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the names and states that a caller passes, and encodes them. Each error message names the worker. */
+/** Checks the names, states and messages that a caller passes, and encodes them. Each error message names the worker. */
 record WorkerEncoder<S>(WorkerKind<S> kind) {
 
     /** Checks and normalizes the name of a new worker. */
@@ -28,6 +31,18 @@ record WorkerEncoder<S>(WorkerKind<S> kind) {
         return withNameInErrors(
                 name,
                 () -> new NewWorker(name, kind.write(state), kind.timing(state).afterEnlistment(now, position), trace));
+    }
+
+    Message newMessage(String givenName, WorkerMessage<S> message, long now, Message.@Nullable Caller caller) {
+        String name = checkName(givenName);
+        return withNameInErrors(name, () -> kind.newMessage(name, message, now, caller));
+    }
+
+    /** Null if a message creates no worker of this name. */
+    @Nullable
+    NewWorker initialWorker(String name, long now) {
+        return withNameInErrors(name, () -> Optional.ofNullable(kind.initialWorker(name, now)))
+                .orElse(null);
     }
 
     byte[] encode(String name, S state) {

@@ -31,16 +31,20 @@ public record WorkerEventPublisher(ApplicationEventPublisher application, Execut
             publish(new WorkerGaveUpEvent(kind, worker.name(), worker.attempts(), worker.failure()));
         }
         for (Envelope letter : news.deadLetters()) {
-            Message message = letter.message();
-            publish(new DeadLetterEvent(
-                    kind,
-                    message.name(),
-                    message.id().toString(),
-                    message.type(),
-                    message.key(),
-                    letter.attempts(),
-                    letter.failure()));
+            publish(eventOf(kind, letter));
         }
+    }
+
+    public static DeadLetterEvent eventOf(String kind, Envelope letter) {
+        Message message = letter.message();
+        return new DeadLetterEvent(
+                kind,
+                message.name(),
+                message.id().toString(),
+                message.type(),
+                message.key(),
+                letter.attempts(),
+                letter.failure());
     }
 
     private void publish(Object event) {

@@ -62,6 +62,11 @@ public interface RosterAccess {
         return change(selection, part -> new RosterCommand.Terminate(command, part, now));
     }
 
+    /** Sends a command to the roster of exactly this name, and returns the answer. */
+    default int change(String name, RosterCommand<Integer> command) {
+        return sum(Map.of(key(name), command));
+    }
+
     /** Sends each roster a command for its part of a selection, and returns the sum of the answers. */
     default int change(WorkerSelection selection, Function<WorkerSelection, RosterCommand<Integer>> command) {
         Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();

@@ -1,15 +1,23 @@
 package dev.dispatch.engine.testkit;
 
+import dev.dispatch.engine.call.FollowUpDelivery;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.schedule.Timing;
+import dev.dispatch.engine.turn.CurrentTurn;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /** The clock of a test, which moves only when the test says so. Runs the turns of its rosters in the calling thread. */
 public final class ManualClock {
     private final List<ManualRoster<?>> rosters = new CopyOnWriteArrayList<>();
+    private final FollowUpDelivery followUps = new FollowUpDelivery(this::findKind, this::now);
     private volatile long now;
 
     public ManualClock(Instant start) {
@@ -20,6 +28,33 @@ public final class ManualClock {
         rosters.add(roster);
     }
 
+    /** Names a kind that has no bean. */
+    String nextKindName() {
+        return rosters.isEmpty() ? "test" : "test-" + (rosters.size() + 1);
+    }
+
+    private FollowUpDelivery.@Nullable Kind findKind(String name) {
+        return rosters.stream()
+                .filter(roster -> roster.kind().name().equals(name))
+                .findAny()
+                .map(roster -> new FollowUpDelivery.Kind(roster.kind(), roster))
+                .orElse(null);
+    }
+
+    /** Fails the test if the calling thread takes a turn on another clock, whose follow-ups cannot reach the kinds of this one. */
+    public void requireOwnTurn() {
+        if (CurrentTurn.isPresent() && rosters.stream().noneMatch(ManualRoster::isTakingTurns)) {
+            throw new AssertionError(
+                    "afterTurn needs both kinds on one clock; pass one TestWorkers to the constructor of the other");
+        }
+    }
+
+    /** A view of this clock in UTC. */
+    public Clock asClock() {
+        InstantSource source = this::now;
+        return source.withZone(ZoneOffset.UTC);
+    }
+
     public Instant now() {
         return Instant.ofEpochMilli(now);
     }
@@ -27,11 +62,22 @@ public final class ManualClock {
     /** Advances the clock, and runs each due turn at its deadline. */
     public void pass(Duration time) {
         long end = Timing.ceilMillis(now().plus(time));
+        deliverFollowUps(); // the test may have made room in a mailbox
         for (long next = nextDueAt(); next <= end; next = nextDueAt()) {
             now = Math.max(now().toEpochMilli(), next);
             rosters.forEach(ManualRoster::takeDueTurns);
+            deliverFollowUps();
         }
         now = end;
+    }
+
+    private void deliverFollowUps() {
+        for (ManualRoster<?> roster : rosters) {
+            FollowUpDelivery.Progress progress;
+            do {
+                progress = followUps.deliver(new RosterId(roster.kind().name(), ManualRoster.KEY));
+            } while (progress == FollowUpDelivery.Progress.ADVANCED);
+        }
     }
 
     private long nextDueAt() {

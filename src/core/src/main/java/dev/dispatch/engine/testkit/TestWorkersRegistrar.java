@@ -1,6 +1,8 @@
 package dev.dispatch.engine.testkit;
 
+import dev.dispatch.engine.call.WorkerEventPublisher;
 import dev.dispatch.engine.call.WorkersRegistrar;
+import dev.dispatch.engine.recurring.JobReconciler;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.TestWorkers;
@@ -8,10 +10,12 @@ import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
+import java.util.Map;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
@@ -42,11 +46,14 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
         if (!registry.containsBeanDefinition(CLOCK)) {
             ManualClock clock = new ManualClock(start(annotation.getString("start")));
             reader.registerBean(ManualClock.class, CLOCK, () -> clock);
+            reader.registerBean(ClockBeans.class, "dispatchTestClockBeans", () -> new ClockBeans(clock));
+            reader.registerBean(Events.class, "dispatchTestEvents");
             reader.registerBean(Rollback.class, "dispatchTestRollback", () -> new Rollback(clock));
             reader.registerBean(
                     WorkersRegistrar.class,
                     "dispatchTestWorkersRegistrar",
-                    () -> new WorkersRegistrar(TestWorkers.class, kinds -> {}, kind -> workers(kind, clock)));
+                    () -> new WorkersRegistrar(
+                            TestWorkers.class, kinds -> {}, kind -> workers(kind, clock, beans.getBean(Events.class))));
         }
     }
 
@@ -61,15 +68,26 @@ public final class TestWorkersRegistrar implements ImportBeanDefinitionRegistrar
         }
     }
 
+    private static Workers<?> workers(WorkerKind<?> kind, ManualClock clock, Events events) {
+        Workers<?> workers =
+                newTestWorkers(new ManualRoster<>(kind, clock, new WorkerEventPublisher(events.publisher())));
+        if (kind.isRecurring()) {
+            new JobReconciler(workers, kind.jobNames(), Map::of, clock::now).run();
+        }
+        return workers;
+    }
+
     /** The constructor is private, as it takes a type of the engine. */
-    private static Workers<?> workers(WorkerKind<?> kind, ManualClock clock) {
+    private static Workers<?> newTestWorkers(ManualRoster<?> roster) {
         try {
-            return BeanUtils.instantiateClass(
-                    TestWorkers.class.getDeclaredConstructor(ManualRoster.class), new ManualRoster<>(kind, clock));
+            return BeanUtils.instantiateClass(TestWorkers.class.getDeclaredConstructor(ManualRoster.class), roster);
         } catch (NoSuchMethodException e) {
             throw new LinkageError("TestWorkers takes no roster", e);
         }
     }
+
+    /** Holds the publisher of the context, which can be injected but not looked up. */
+    record Events(ApplicationEventPublisher publisher) {}
 
     /** Undoes each test method, as Spring caches the context. Knows events by name, so that Dispatch needs no spring-test. */
     private static final class Rollback implements ApplicationListener<ApplicationEvent> {

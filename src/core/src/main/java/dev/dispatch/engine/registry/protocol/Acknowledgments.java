@@ -8,6 +8,7 @@ import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.core.IExecutorService;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
+import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.roster.application.Acknowledgment;
 import java.util.List;
 import java.util.Map;
@@ -52,10 +53,14 @@ public final class Acknowledgments {
         config.addExecutorConfig(new ExecutorConfig(EXECUTOR, 1).setStatisticsEnabled(false));
     }
 
-    /** Sends and receives through a member. */
+    /** Returns the one object that sends and receives through a member. */
     public static Acknowledgments of(HazelcastInstance member, UUID process) {
+        return (Acknowledgments) member.getUserContext().computeIfAbsent(EXECUTOR, key -> connect(member, process));
+    }
+
+    private static Acknowledgments connect(HazelcastInstance member, UUID process) {
         IExecutorService executor = member.getExecutorService(EXECUTOR);
-        Acknowledgments acknowledgments = new Acknowledgments(process, (caller, all) -> {
+        return new Acknowledgments(process, (caller, all) -> {
             String id = caller.toString();
             try {
                 member.getCluster().getMembers().stream()
@@ -65,8 +70,6 @@ public final class Acknowledgments {
                 log.debug("Could not acknowledge calls; their callers repeat them", e);
             }
         });
-        member.getUserContext().put(EXECUTOR, acknowledgments);
-        return acknowledgments;
     }
 
     /** Returns a new ticket, whose acknowledgment completes the future. The caller must {@link #forget} the ticket. */
@@ -89,6 +92,13 @@ public final class Acknowledgments {
                 network.accept(caller, its);
             }
         });
+    }
+
+    /** Sends replies that no save will send soon. */
+    public void sendUnsaved(List<Reply> replies) {
+        if (!replies.isEmpty()) {
+            send(replies.stream().map(reply -> Acknowledgment.of(reply, false)));
+        }
     }
 
     public void receive(List<Acknowledgment> all) {

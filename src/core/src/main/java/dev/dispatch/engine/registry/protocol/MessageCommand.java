@@ -4,8 +4,10 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.MessageHandler;
 import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -64,6 +66,24 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
+    /** Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see {@link MessageHandler#forward}. */
+    record Forward(Message message, @Nullable NewWorker initial, long now) implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(
+                            message.id(),
+                            now,
+                            () -> roster.messages().forward(message, initial, Integer.MAX_VALUE, now) ? 1 : 0);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return message.name()::equals;
+        }
+    }
+
     /** Answers 1 if {@link MessageHandler#claim} confirms the reply, else 0. */
     record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
 
@@ -79,8 +99,12 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
-    /** If there is no reply and the message does not wait either, then the roster has lost track of the call. */
-    record CallProgress(@Nullable Reply reply, boolean isWaiting) {}
+    /**
+     * If there is no reply and the message does not wait either, then the roster has lost track of the call.
+     *
+     * @param isPaused whether the worker is paused, and handles no message
+     */
+    record CallProgress(@Nullable Reply reply, boolean isWaiting, boolean isPaused) {}
 
     record FindReply(String name, UUID message) implements RosterQuery<CallProgress> {
 
@@ -90,7 +114,11 @@ public interface MessageCommand extends WorkerCommand<Integer> {
             boolean isWaiting = workers.mailOperations().mailbox(name).stream()
                     .anyMatch(
                             each -> each.id().equals(message) && each.message().caller() != null);
-            return new CallProgress(workers.messages().findReply(message), isWaiting);
+            WorkerSnapshot worker = roster.find(name);
+            boolean isPaused = worker != null
+                    && WorkerEntry.of(worker).paused()
+                    && !WorkerEntry.of(worker).isReceiving();
+            return new CallProgress(workers.messages().findReply(message), isWaiting, isPaused);
         }
     }
 }

@@ -1,0 +1,126 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.protocol.FollowUpCommand;
+import dev.dispatch.engine.registry.protocol.FollowUpCommand.Batch;
+import dev.dispatch.engine.registry.protocol.FollowUpCommand.Batches;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.OutboxRow;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the follow-ups of a roster without a store to their targets, and then removes them from that roster. Each target gets its follow-ups in order, and
+ * deduplicates them as it does all commands. So a new owner can repeat a delivery, even while the former owner still runs it. Thread-safe.
+ *
+ * @param kinds returns null for a kind that this instance does not know yet
+ */
+public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSource clock) {
+
+    /** A long round confirms in between, well before the targets forget what they have applied. */
+    private static final long CONFIRM_MILLIS = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    /** A kind whose workers make or get follow-ups. */
+    public record Kind(WorkerKind<?> definition, RosterAccess rosters) {}
+
+    /** The result of a round. */
+    public enum Progress {
+        /** The roster has no follow-ups. */
+        DONE,
+        /** Some follow-ups were applied, and the roster may have more. */
+        ADVANCED,
+        /** All follow-ups must wait, such as for a full mailbox or a running turn. */
+        BLOCKED
+    }
+
+    /**
+     * Runs one round, which offers each target its next follow-ups.
+     *
+     * @throws WorkersUnavailableException if the source does not answer
+     */
+    public Progress deliver(RosterId source) {
+        RosterAccess rosters =
+                Objects.requireNonNull(kinds.apply(source.kind())).rosters();
+        int key = source.key();
+        Batches batches = rosters.query(Set.of(key), new FollowUpCommand.Find()).get(key);
+        if (batches == null || batches.all().isEmpty()) {
+            return Progress.DONE;
+        }
+        if (rosters.sum(Map.of(key, FollowUpCommand.Verify.of(batches))) > 0) {
+            return Progress.BLOCKED;
+        }
+        Progress progress = Progress.BLOCKED;
+        for (Iterator<Batch> rest = batches.all().iterator(); rest.hasNext(); ) {
+            List<UUID> applied = applySome(rest);
+            if (!applied.isEmpty()) {
+                rosters.sum(Map.of(key, new FollowUpCommand.Confirm(applied)));
+                progress = Progress.ADVANCED;
+            }
+        }
+        return progress;
+    }
+
+    private List<UUID> applySome(Iterator<Batch> batches) {
+        List<UUID> applied = new ArrayList<>();
+        long start = clock.millis();
+        do {
+            Batch batch = batches.next();
+            batch.followUps().subList(0, apply(batch)).forEach(followUp -> applied.add(followUp.id()));
+        } while (batches.hasNext() && Math.abs(clock.millis() - start) < CONFIRM_MILLIS);
+        return applied;
+    }
+
+    /** Returns how many follow-ups the target has confirmed. */
+    private int apply(Batch batch) {
+        OutboxRow first = batch.followUps().get(0).row();
+        Kind kind = kinds.apply(first.roster().kind());
+        if (kind == null) {
+            return 0;
+        }
+        // A full mailbox must not block a terminate, which turns all its messages into dead letters
+        int limit = batch.endsTarget()
+                ? Integer.MAX_VALUE
+                : kind.definition().settings().maxMessages();
+        try {
+            return kind.rosters()
+                    .change(
+                            first.name(),
+                            new FollowUpCommand.Apply(
+                                    batch.followUps(), replacement(kind, first), limit, clock.millis()));
+        } catch (WorkersUnavailableException e) {
+            log.debug(
+                    "Could not apply the changes of afterTurn to {} ({}); retrying",
+                    first.name(),
+                    first.roster().kind(),
+                    e);
+            return 0;
+        }
+    }
+
+    private WorkerCommand.@Nullable UpdateWorker replacement(Kind kind, OutboxRow row) {
+        WorkerSnapshot worker = row.operation() == OutboxRow.Operation.PUT
+                ? kind.rosters().lookUp(row.name()).worker()
+                : null;
+        return worker == null
+                ? null
+                : new UpdateCommands<>(kind.definition(), clock)
+                        .forOutboxRow(worker, Objects.requireNonNull(row.worker()));
+    }
+}

@@ -1,0 +1,94 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.mailbox.Message;
+import dev.dispatch.engine.mailbox.Reply;
+import dev.dispatch.engine.outbox.CurrentTransaction;
+import dev.dispatch.engine.registry.RosterAccess;
+import dev.dispatch.engine.registry.protocol.MessageCommand;
+import dev.dispatch.engine.roster.application.MessageHandler.SendResult;
+import dev.dispatch.engine.roster.application.NewWorker;
+import dev.dispatch.engine.roster.application.WorkerRoster;
+import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.worker.MailboxFullException;
+import dev.dispatch.worker.MessageFailedException;
+import dev.dispatch.worker.UnreadableStateException;
+import dev.dispatch.worker.WorkerMessage;
+import java.time.InstantSource;
+import java.util.NoSuchElementException;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Puts messages into the mailboxes of one kind. Thread-safe. */
+record MessageSender<S>(WorkerEncoder<S> encoder, RosterAccess rosters, ReplySource replies, InstantSource clock) {
+
+    void send(String name, WorkerMessage<S> message) {
+        deliver(encoder.newMessage(name, message, clock.millis(), null));
+    }
+
+    S call(String name, WorkerMessage<S> message) {
+        WorkerKind<S> kind = encoder.kind();
+        requireFreeToWait();
+        Reply reply = replies.await(
+                caller -> {
+                    Message encoded = encoder.newMessage(name, message, clock.millis(), caller);
+                    deliver(encoded);
+                    return encoded;
+                },
+                kind.settings().timeout().plus(StateUpdater.EXTRA_WAIT));
+        byte[] state = reply.state();
+        if (state == null) {
+            throw new MessageFailedException(reply.failure());
+        }
+        try {
+            return kind.codec().read(state).state();
+        } catch (IllegalStateException e) {
+            throw new UnreadableStateException(kind.name(), reply.name(), e);
+        }
+    }
+
+    /** Delivers a message whose sender has committed, and so cannot be refused. The sender has reserved the memory. */
+    void forward(Message message, @Nullable NewWorker initial) {
+        rosters.change(message.name(), new MessageCommand.Forward(message, initial, clock.millis()));
+    }
+
+    private void requireFreeToWait() {
+        if (CurrentTurn.isPresent()) {
+            throw new IllegalStateException(
+                    "call of %s is not allowed in a turn, because two workers could wait for each other; use afterTurn(turn).send"
+                            .formatted(encoder.kind().name()));
+        }
+        if (CurrentTransaction.isWriting()) {
+            throw new IllegalStateException(
+                    "call of %s is not allowed in the transaction %s, because the worker could wait for its locks; use onCommit().send"
+                            .formatted(encoder.kind().name(), CurrentTransaction.name()));
+        }
+    }
+
+    /** Most workers exist, so the initial state is computed and sent only when the roster asks for it. */
+    private void deliver(Message message) {
+        WorkerKind<S> kind = encoder.kind();
+        rosters.reserve(message.heapBytes());
+        SendResult result = offer(message, null);
+        if (result == SendResult.NO_WORKER) {
+            NewWorker initial = encoder.initialWorker(message.name(), clock.millis());
+            if (initial == null) {
+                throw new NoSuchElementException(
+                        "There is no worker '%s' in %s; enlist it first, or let Receiver.initial return its state"
+                                .formatted(message.name(), kind.name()));
+            }
+            rosters.reserve(WorkerRoster.heapBytes(initial.name(), initial.state()));
+            result = offer(message, initial);
+        }
+        if (result == SendResult.FULL) {
+            throw new MailboxFullException("The mailbox of '%s' is full; dispatch.workers.%s.max-messages allows %d"
+                    .formatted(message.name(), kind.name(), kind.settings().maxMessages()));
+        }
+    }
+
+    private SendResult offer(Message message, @Nullable NewWorker initial) {
+        int limit = encoder.kind().settings().maxMessages();
+        MessageCommand send = new MessageCommand.Send(UUID.randomUUID(), message, initial, limit, clock.millis());
+        return SendResult.values()[rosters.change(message.name(), send)];
+    }
+}
