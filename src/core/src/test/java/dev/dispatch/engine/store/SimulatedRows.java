@@ -4,7 +4,9 @@ import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.FollowUp;
 import dev.dispatch.engine.roster.application.Mark;
+import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.TurnHolds;
@@ -19,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,7 @@ public final class SimulatedRows {
     public final Map<Long, OutboxRow> outbox = new TreeMap<>();
     public final Map<RosterId, Mark> marks = new TreeMap<>();
     public final Map<UUID, InstanceTable.InstanceRow> instances = new LinkedHashMap<>();
+    public final SimulatedMail mail = new SimulatedMail();
     public MemberList list = MemberList.NONE;
 
     final Map<UUID, MemberList> reports = new HashMap<>();
@@ -46,6 +50,9 @@ public final class SimulatedRows {
     @Nullable
     String secret;
 
+    /** All copies share it, so the ids of open transactions stay unique when the database goes back. */
+    private AtomicLong lastOutboxId = new AtomicLong();
+
     public SimulatedRows copy() {
         SimulatedRows copy = new SimulatedRows();
         copy.workers.putAll(workers);
@@ -53,6 +60,8 @@ public final class SimulatedRows {
         copy.marks.putAll(marks);
         copy.instances.putAll(instances);
         copy.reports.putAll(reports);
+        copy.mail.addAll(mail);
+        copy.lastOutboxId = lastOutboxId;
         copy.list = list;
         copy.secret = secret;
         return copy;
@@ -83,9 +92,24 @@ public final class SimulatedRows {
             }
             checkpoint.workers().forEach(worker -> put(roster, worker, worker.endedAt()));
             checkpoint.receipts().forEach(receipt -> outbox.remove(receipt.id()));
+            mail.write(roster, checkpoint.mail(), checkpoint.isFull());
+            checkpoint.mail().followUps().forEach(this::addToOutbox);
             marks.put(roster, checkpoint.to());
         });
         return new FencedTable.Committed();
+    }
+
+    public long nextOutboxId() {
+        return lastOutboxId.incrementAndGet();
+    }
+
+    public void addToOutbox(FollowUp followUp) {
+        OutboxRow row = followUp.row();
+        long id = nextOutboxId();
+        outbox.put(
+                id,
+                new OutboxRow(
+                        id, row.roster(), row.operation(), row.createdAt(), row.name(), row.worker(), row.message()));
     }
 
     List<WorkerSnapshot> workersOf(RosterId roster) {
@@ -140,13 +164,19 @@ public final class SimulatedRows {
     private PendingRow committed(OutboxRow row) {
         String name = row.name();
         WorkerSnapshot namesake = worker(name);
+        List<OutboxRow.Operation> later = outbox.values().stream()
+                .filter(other -> other.id() > row.id() && other.name().equals(name))
+                .map(OutboxRow::operation)
+                .toList();
         return new PendingRow(
                 row.roster(),
                 new OutboxReceipt(name, row.id(), row.createdAt()),
                 row.operation().name(),
-                Objects.requireNonNull(row.worker()),
+                Objects.requireNonNullElse(
+                        row.worker(), new NewWorker(name, new byte[0], WorkerEntry.Deadline.planned(0, 0))),
+                row.message(),
                 Math.max(row.createdAt(), namesake == null || namesake.isAlive() ? 0 : namesake.enlistedAt() + 1),
-                outbox.values().stream()
-                        .anyMatch(later -> later.id() > row.id() && later.name().equals(name)));
+                later.stream().anyMatch(operation -> operation != OutboxRow.Operation.SEND),
+                later.contains(OutboxRow.Operation.TERMINATE));
     }
 }

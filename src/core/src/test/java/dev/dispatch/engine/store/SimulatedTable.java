@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.outbox.OutboxPage;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.PendingRow;
 import dev.dispatch.engine.roster.RosterId;
@@ -36,7 +37,7 @@ public abstract class SimulatedTable implements FencedTable {
 
     public OutboxRelay relay(Map<String, OutboxRelay.Kind> kinds, InstantSource clock) {
         return new OutboxRelay(
-                (rosters, after, ofMany) -> connection.read(rows -> rows.outboxOf(rosters)), kinds, clock);
+                (rosters, backoff) -> OutboxPage.of(connection.read(rows -> rows.outboxOf(rosters))), kinds, clock);
     }
 
     @Override
@@ -51,7 +52,12 @@ public abstract class SimulatedTable implements FencedTable {
         List<PendingRow> outbox = connection.read(rows -> rows.outboxOf(empty.keySet()));
         empty.forEach((id, roster) -> {
             connection.read(rows -> rows.workersOf(id)).forEach(roster::restore);
-            outbox.stream().filter(row -> row.roster().equals(id)).forEach(row -> roster.holdForOutbox(row.receipt()));
+            connection
+                    .read(rows -> rows.mail.messagesOf(id))
+                    .forEach(message -> roster.messages().restore(message, now));
+            outbox.stream()
+                    .filter(row -> row.roster().equals(id) && row.message() == null)
+                    .forEach(row -> roster.holdForOutbox(row.receipt()));
             receiver.accept(Map.of(id, roster));
         });
     }

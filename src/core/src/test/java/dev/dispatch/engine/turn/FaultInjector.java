@@ -1,12 +1,15 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Begins faults, ends them after a random time, and replaces instances that have ended. */
@@ -26,7 +29,7 @@ final class FaultInjector {
     /** Whether delayed calls arrive after minutes. */
     boolean hasLongDelays;
 
-    private Runnable commitHook = () -> {};
+    private Consumer<RosterCheckpoint> commitHook = checkpoint -> {};
 
     FaultInjector(WorkerSimulation world) {
         this.world = world;
@@ -48,17 +51,17 @@ final class FaultInjector {
     }
 
     /** Runs an action once, just before the first commit for which the condition holds is sent. */
-    void atCommit(BooleanSupplier condition, Runnable action) {
-        commitHook = () -> {
-            if (!world.haveFaultsEnded && condition.getAsBoolean()) {
-                commitHook = () -> {};
+    void atCommit(Predicate<RosterCheckpoint> condition, Runnable action) {
+        commitHook = checkpoint -> {
+            if (!world.haveFaultsEnded && condition.test(checkpoint)) {
+                commitHook = later -> {};
                 action.run();
             }
         };
     }
 
-    void beforeCommit(SimulatedInstance saver) {
-        commitHook.run();
+    void beforeCommit(SimulatedInstance saver, Collection<RosterCheckpoint> checkpoints) {
+        checkpoints.forEach(checkpoint -> commitHook.accept(checkpoint));
         if (armed != null) {
             later(world.random.nextInt(2 * world.scenario.databaseMillis()), () -> fire(saver));
         }

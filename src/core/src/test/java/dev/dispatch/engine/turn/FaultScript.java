@@ -1,6 +1,11 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.turn.SimulatedMessage.Behavior;
+import dev.dispatch.engine.turn.SimulatedMessage.Way;
+import dev.dispatch.engine.turn.SimulatedReceivers.Target;
 import java.util.List;
+import java.util.SplittableRandom;
 
 /**
  * Faults that are aimed at the owner of a busy roster, and timed to bring out a {@link PlantedBug}. Random faults need hundreds of schedules for
@@ -29,11 +34,7 @@ enum FaultScript {
         @Override
         void afterFirstFault(WorkerSimulation world) {
             world.transactions.begin();
-            world.faults.atCommit(() -> !world.database.rows.outbox.isEmpty(), () -> {
-                long epoch = world.database.rows.list.epoch();
-                world.database.holdNextWriteUntil(() -> world.database.rows.list.epoch() > epoch);
-                crashReplicas(world, 1);
-            });
+            world.faults.atCommit(any -> !world.database.rows.outbox.isEmpty(), () -> crashBeforeCommit(world, 1));
         }
     },
 
@@ -50,7 +51,7 @@ enum FaultScript {
     STALE_BACKUP_TAKES_OVER(2, 6_000, Fault.LOST_BACKUPS, Fault.CRASH) {
         @Override
         void afterFirstFault(WorkerSimulation world) {
-            world.faults.atCommit(() -> hasStaleBackup(world), () -> crashReplicas(world, 1));
+            world.faults.atCommit(any -> hasStaleBackup(world), () -> crashReplicas(world, 1));
             keepBusy(world, millis);
         }
     },
@@ -59,7 +60,7 @@ enum FaultScript {
     COMMIT_AFTER_TAKEOVER(2, 6_000, Fault.LOST_BACKUPS, Fault.CRASH, Fault.LATE_COMMITS) {
         @Override
         void afterFirstFault(WorkerSimulation world) {
-            world.faults.atCommit(() -> hasStaleBackup(world), () -> {
+            world.faults.atCommit(any -> hasStaleBackup(world), () -> {
                 long nextEpoch = world.database.rows.list.epoch() + 1;
                 world.database.holdNextWriteUntil(() -> world.owned(0)
                         .map(SimulatedReplica::roster)
@@ -78,9 +79,99 @@ enum FaultScript {
             world.scenario
                     .roles()
                     .forEach(role -> world.time.after(0, () -> world.call(SimulatedClient.Method.UPDATE, role)));
-            world.faults.atCommit(() -> true, () -> crashReplicas(world, 2));
+            world.faults.atCommit(any -> true, () -> crashReplicas(world, 2));
+        }
+    },
+
+    /** Copies of sends arrive after their retries, when a full mailbox has room again. */
+    LATE_MESSAGES(List.of(Target.values()), 2, 8_000, Fault.DELAYED_SENDS) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            keepBusy(world, millis);
+        }
+    },
+
+    /** Two callers use each key at once, so the second message is handed out before the store has the key. */
+    KEY_REPEATS_BEFORE_SAVE(List.of(Target.STEADY), 2, 3_000, Fault.SLOW_DATABASE) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            for (int i = 0; i < 20; i++) {
+                SimulatedMessage message = world.senders.message(
+                        "caller " + i, Way.CALL, Target.STEADY, "twice " + i / 2, Behavior.SUCCEEDS);
+                world.senders.run(message.sender, instance -> world.senders.send(instance, message));
+                world.time.sleep(i % 2 * 300L);
+            }
+        }
+    },
+
+    /** The owner crashes, perhaps with its backup, and the store never gets its save of follow-ups. */
+    CRASH_BEFORE_SAVE_OF_FOLLOW_UPS(
+            List.of(Target.values()), 2, 3_000, Fault.MIGRATION, Fault.CRASH, Fault.LATE_COMMITS) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            world.faults.atCommit(
+                    FaultScript::hasFollowUps, () -> crashBeforeCommit(world, world.random.nextInt(1, 3)));
+            keepBusy(world, millis);
+        }
+    },
+
+    /** The same, but the store commits that save, and no replica is told. */
+    CRASH_AFTER_SAVE_OF_FOLLOW_UPS(List.of(Target.values()), 2, 3_000, Fault.MIGRATION, Fault.CRASH) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            world.faults.atCommit(FaultScript::hasFollowUps, () -> crashReplicas(world, world.random.nextInt(1, 3)));
+            keepBusy(world, millis);
+        }
+    },
+
+    /** Owner and backup crash, and the store never gets the outcome of a call. The caller may survive. */
+    CRASH_BEFORE_SAVE_OF_REPLY(List.of(Target.values()), 4, 3_000, Fault.MIGRATION, Fault.CRASH, Fault.LATE_COMMITS) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            world.faults.atCommit(
+                    checkpoint -> checkpoint.acknowledgments().stream().anyMatch(each -> each.reply() != null),
+                    () -> crashBeforeCommit(world, 2));
+            keepBusy(world, millis);
+        }
+    },
+
+    /** The backup misses changes of mailboxes, replays later ones, and takes over. */
+    STALE_MAILBOX_TAKES_OVER(List.of(Target.values()), 3, 4_000, Fault.LOST_BACKUPS, Fault.CRASH) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            keepBusy(world, world.random.nextInt(millis));
+            for (int left = 10; left > 0 && !hasStaleBackup(world); left--) {
+                keepBusy(world, 100);
+            }
+            crashReplicas(world, 1);
+            keepBusy(world, 1_000);
+        }
+    },
+
+    /** Three threads send to one worker without a pause. Its messages and its scheduled turns must both go on. */
+    SENDERS_NEVER_PAUSE(List.of(Target.STEADY), 2, 0, Fault.MIGRATION) {
+        @Override
+        void run(WorkerSimulation world) {
+            world.isQuiet = true; // a pause or a failing message would hold the worker up
+            world.awaitMessages();
+            for (String sender : List.of("first", "second", "third")) {
+                world.senders.run(sender, instance -> {
+                    while (!world.haveFaultsEnded) {
+                        world.senders.send(
+                                instance,
+                                world.senders.message(sender, Way.SEND, Target.STEADY, null, Behavior.SUCCEEDS));
+                        instance.sleep(10); // a refusal takes almost no virtual time
+                    }
+                });
+            }
+            world.progress.awaitMessagesAndTurns(Target.STEADY);
+            super.run(world);
+            world.progress.awaitMessagesAndTurns(Target.STEADY);
         }
     };
+
+    @SuppressWarnings("ImmutableEnumChecker") // it is immutable
+    private final List<Target> targets;
 
     private final int instances;
 
@@ -91,12 +182,23 @@ enum FaultScript {
     private final List<Fault> faults;
 
     FaultScript(int instances, int millis, Fault... faults) {
+        this(List.of(), instances, millis, faults);
+    }
+
+    FaultScript(List<Target> targets, int instances, int millis, Fault... faults) {
+        this.targets = targets;
         this.instances = instances;
         this.millis = millis;
         this.faults = List.of(faults);
     }
 
-    Scenario scenario() {
+    Scenario scenario(SplittableRandom random) {
+        if (!targets.isEmpty()) {
+            Scenario.Mode[] modes = Scenario.Mode.values();
+            boolean needsNoStore = this == STALE_MAILBOX_TAKES_OVER || this == SENDERS_NEVER_PAUSE;
+            Scenario.Mode mode = needsNoStore ? modes[random.nextInt(modes.length)] : Scenario.Mode.STORED;
+            return Scenario.withMessages(mode, faults, targets, instances, random.nextBoolean() ? 2 : 20);
+        }
         // Without await-store, a call that skips the store shows as an early turn, before the crash can lose it
         return Scenario.withOneRoster(faults, instances, this == CRASH_OF_ALL);
     }
@@ -127,6 +229,17 @@ enum FaultScript {
 
     private static boolean hasStaleBackup(WorkerSimulation world) {
         return replicas(world).stream().anyMatch(member -> member.replicas[0].hasGap);
+    }
+
+    private static boolean hasFollowUps(RosterCheckpoint checkpoint) {
+        return !checkpoint.mail().followUps().isEmpty();
+    }
+
+    /** The present commit arrives in the next epoch, so the store refuses it. */
+    private static void crashBeforeCommit(WorkerSimulation world, int count) {
+        long epoch = world.database.rows.list.epoch();
+        world.database.holdNextWriteUntil(() -> world.database.rows.list.epoch() > epoch);
+        crashReplicas(world, count);
     }
 
     private static void crashReplicas(WorkerSimulation world, int count) {

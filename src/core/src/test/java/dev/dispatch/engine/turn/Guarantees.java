@@ -32,4 +32,28 @@ record Guarantees(WorkerSimulation world) {
             case MEMORY, NO_STORE -> keepsMemory(name);
         };
     }
+
+    /** Whether both sides of a split may have gone on, and only one of their states was kept. */
+    boolean mayHaveMerged() {
+        return !world.scenario.hasStore() && world.cluster.wasSplit;
+    }
+
+    /** Whether a message must stay once it is acknowledged or committed, in its order, and with the outcome that its caller has seen. */
+    boolean keepsMessage(SimulatedMessage message) {
+        String target = message.target.name();
+        if (!message.isRelayed()) {
+            return keepsCall(target, message.wasInOutage);
+        }
+        return world.scenario.hasStore() ? keepsCommits() : keepsMemory(target) && keepsMemory(message.sender);
+    }
+
+    /** Whether a message must not take effect twice. A database that goes back brings rows of the outbox back. */
+    boolean deliversOnce(SimulatedMessage message) {
+        return !message.isRelayed() || keepsKeys();
+    }
+
+    /** Whether idempotency keys must count. They go back with the database. */
+    boolean keepsKeys() {
+        return !world.scenario.hasStore() || keepsCommits();
+    }
 }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Breaks one rule of the product from outside, to show that the checks notice it. */
+/** Breaks one rule of the product from outside, to show that the checks notice it. {@link MessageBugs} breaks the rules of messages. */
 enum PlantedBug {
     NONE(null, null),
     /** Save: a commit does not check the stored mark. */
@@ -59,7 +59,49 @@ enum PlantedBug {
     /** A row of the outbox is deleted, although its save is refused. */
     DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX),
     /** The effect of a row is saved, and the row stays. */
-    RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS);
+    RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS),
+
+    /** A roster forgets that it has accepted a send, and accepts a late copy too. */
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES),
+
+    /** A roster forgets that it has refused a send, and accepts a late copy. */
+    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES),
+
+    /** A full mailbox accepts messages. */
+    SEND_IGNORES_LIMIT(Invariant.MAILBOX_IS_BOUNDED, FaultScript.SENDERS_NEVER_PAUSE),
+
+    /** A save deletes a message that has become a dead letter. */
+    DEAD_LETTER_IS_DELETED(Invariant.MESSAGE_TAKES_EFFECT, FaultScript.LATE_MESSAGES),
+
+    /** The effect of a message is saved, and the message stays. */
+    REMOVAL_IS_NOT_SAVED(Invariant.EFFECT_IS_SAVED_WITH_REMOVAL, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS),
+
+    /** A load restores the newest message first. */
+    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY),
+
+    /** The check of a key reads only the store. */
+    UNSAVED_KEY_IS_IGNORED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.KEY_REPEATS_BEFORE_SAVE),
+
+    /** A save leaves the keys out. */
+    KEY_IS_NOT_SAVED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES),
+
+    /** Follow-ups become rows of the outbox in a transaction of their own. */
+    FOLLOW_UP_PRECEDES_SAVE(Invariant.FOLLOW_UP_NEEDS_ITS_TURN, FaultScript.CRASH_BEFORE_SAVE_OF_FOLLOW_UPS),
+
+    /** A turn is saved without its follow-ups. */
+    FOLLOW_UP_IS_NOT_SAVED(Invariant.FOLLOW_UP_TAKES_EFFECT, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS),
+
+    /** A caller gets its reply before the store has the outcome. */
+    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY),
+
+    /** The first failure makes a dead letter. */
+    MESSAGE_IS_NOT_RETRIED(Invariant.DEAD_LETTER_HAS_A_CAUSE, FaultScript.KEY_REPEATS_BEFORE_SAVE),
+
+    /** No failure makes a dead letter. */
+    MESSAGE_IS_RETRIED_FOREVER(Invariant.MAILBOX_DRAINS, FaultScript.KEY_REPEATS_BEFORE_SAVE),
+
+    /** Each message moves the scheduled turn. */
+    MESSAGE_DELAYS_THE_TURN(Invariant.MESSAGES_AND_TURNS_GO_ON, FaultScript.SENDERS_NEVER_PAUSE);
 
     final @Nullable Invariant breaks;
 
@@ -89,16 +131,14 @@ enum PlantedBug {
     /** Replaces an operation that has arrived at the owner. */
     @SuppressWarnings("unchecked") // each replacement has the same type of answer
     <R extends @Nullable Object> EntryProcessor<Integer, Roster, R> tamper(
-            EntryProcessor<Integer, Roster, R> operation, SimulatedMember owner, SimulatedReplica replica) {
+            EntryProcessor<Integer, Roster, R> operation,
+            SimulatedMember owner,
+            SimulatedReplica replica,
+            MessageBugs messageBugs) {
         WorkerRoster roster = replica.roster();
         Object replacement = operation;
-        if (roster != null
-                && operation instanceof Call call
-                && (this == CALL_SKIPS_STORE
-                        || this == CALL_IGNORES_LOAD
-                        || this == CALL_IGNORES_DEADLINE
-                        || this == UPDATE_IGNORES_REVISION)) {
-            Call changed = new Call(tamper(call.request(), roster));
+        if (roster != null && operation instanceof Call call && this != NONE) {
+            Call changed = new Call(tamper(call.request(), roster, messageBugs));
             changed.setHazelcastInstance(owner.instance.hazelcast);
             replacement = changed;
         } else if (roster != null
@@ -109,12 +149,12 @@ enum PlantedBug {
         return (EntryProcessor<Integer, Roster, R>) replacement;
     }
 
-    private Call.Request tamper(Call.Request call, WorkerRoster roster) {
+    private Call.Request tamper(Call.Request call, WorkerRoster roster, MessageBugs messageBugs) {
         return new Call.Request(
                 call.kind(),
                 this == UPDATE_IGNORES_REVISION && call.command() instanceof WorkerCommand.UpdateWorker update
                         ? withPresentRevision(update, roster)
-                        : call.command(),
+                        : messageBugs.tamper(call.command(), roster),
                 this == CALL_SKIPS_STORE
                         ? Scenario.Mode.MEMORY.properties.store().acknowledge()
                         : call.acknowledge(),
@@ -151,9 +191,9 @@ enum PlantedBug {
     }
 
     /** Replaces an exchange before it is sent. */
-    Exchange tamper(Exchange exchange, SimulatedReplica replica) {
+    Exchange tamper(Exchange exchange, SimulatedReplica replica, MessageBugs messageBugs) {
         Roster roster = replica.roster();
-        if (roster == null || (this != ATTEMPT_IS_FORGOTTEN && this != COMMIT_WITHOUT_TOKEN)) {
+        if (roster == null || this == NONE) {
             return exchange;
         }
         List<TurnResult> results = new ArrayList<>();
@@ -161,6 +201,10 @@ enum PlantedBug {
             WorkerSnapshot worker = roster.find(result.name());
             WorkerEntry.Attempt present =
                     worker == null ? null : WorkerEntry.of(worker).attempt();
+            if (present != null && present.message() != null) {
+                results.add(messageBugs.tamper(result));
+                return;
+            }
             results.add(
                     present == null || this != COMMIT_WITHOUT_TOKEN
                             ? result

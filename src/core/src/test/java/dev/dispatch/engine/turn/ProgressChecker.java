@@ -5,6 +5,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.turn.SimulatedReceivers.Target;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -137,6 +138,28 @@ final class ProgressChecker {
     void awaitDueTurns() {
         long now = time.now();
         await(Invariant.DUE_WORKER_RUNS_SOON, DELAY_MILLIS, () -> overdue(now));
+    }
+
+    /** Blocks until a receiver has committed several more messages, and two more scheduled turns. */
+    void awaitMessagesAndTurns(Target target) {
+        long messages = handled(target);
+        long turns = turns(target);
+        await(
+                Invariant.MESSAGES_AND_TURNS_GO_ON,
+                DELAY_MILLIS,
+                () -> handled(target) < messages + 10 ? "messages" : turns(target) < turns + 2 ? "turns" : null);
+    }
+
+    private long handled(Target target) {
+        return world.owned(world.key(target.name()))
+                .flatMap(replica -> replica.journal.handled())
+                .filter(message -> message.target == target)
+                .count();
+    }
+
+    private long turns(Target target) {
+        WorkerSnapshot worker = world.find(target.name());
+        return worker == null ? 0 : worker.turns();
     }
 
     private @Nullable Object overdue(long dueBy) {

@@ -44,6 +44,7 @@ final class SaveChecker {
             }
         });
         world.transactions.checkStore();
+        world.messages.checkStore();
     }
 
     /**
@@ -79,11 +80,13 @@ final class SaveChecker {
     }
 
     /** A turn waits for the store with {@code await-store}, and together with the call that has set its state. */
-    void began(Origin state) {
+    void began(String name, Origin state) {
+        // A message or a row of the outbox creates a receiver without waiting
+        boolean isOfCall = state.token() == null && (state.parent() != null || !SimulatedReceivers.has(name));
         boolean callWaits =
                 world.scenario.mode() == Scenario.Mode.STORED || world.scenario.mode() == Scenario.Mode.PREFER_STORED;
-        boolean mustWait = world.scenario.settings().awaitStore()
-                || (callWaits && state.token() == null && world.outageReportedAt == 0);
+        boolean mustWait =
+                world.scenario.settings().awaitStore() || (callWaits && isOfCall && world.outageReportedAt == 0);
         world.require(Invariant.TURN_AWAITS_THE_STORE, !mustWait || stored.contains(state.stamp()), state::toString);
     }
 

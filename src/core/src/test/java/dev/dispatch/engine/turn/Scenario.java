@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.turn.SimulatedReceivers.Target;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.testing.TestSettings;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.springframework.util.unit.DataSize;
  * What a seed has chosen for a simulation. It selects only some of the faults and workers, because a busy neighbour can hide a stuck worker.
  *
  * @param hasOneFault whether exactly one fault strikes, once
+ * @param targets the receivers; empty in a simulation without messages
  * @param networkMillis the greatest latency without a fault, as is {@code databaseMillis}
  * @param skewMillis the greatest difference between two clocks
  * @param hasOneHost whether instances can see that the process of another one is gone
@@ -22,6 +24,7 @@ record Scenario(
         boolean hasOneFault,
         List<Fault> faults,
         List<Role> roles,
+        List<Target> targets,
         int instances,
         int rosters,
         int networkMillis,
@@ -56,13 +59,17 @@ record Scenario(
                 hasOneFault,
                 hasOneFault ? List.of(any(random, Fault.values())) : some(random, Fault.values()),
                 roles,
+                random.nextInt(3) == 0 ? List.of() : some(random, Target.values()),
                 any(random, 1, 2, 2, 3, 3, 3, 4, 5),
                 random.nextInt(1, 4),
                 any(random, 3, 20),
                 any(random, 3, 20),
                 mode == Mode.NO_STORE ? 0 : any(random, 0, 0, 6_000),
                 random.nextBoolean(),
-                settings(any(random, 4, 256), mode != Mode.NO_STORE && random.nextInt(5) == 0));
+                settings(
+                        any(random, 4, 256),
+                        mode != Mode.NO_STORE && random.nextInt(5) == 0,
+                        any(random, 2, 5, 1_000)));
     }
 
     /** The scenario of a {@link FaultScript}. */
@@ -73,16 +80,34 @@ record Scenario(
                 faults.size() == 1,
                 faults,
                 roles,
+                List.of(),
                 instances,
                 1,
                 3,
                 20,
                 0,
                 true,
-                settings(256, awaitStore));
+                settings(256, awaitStore, 1_000));
     }
 
-    private static WorkerSettings settings(int limit, boolean awaitStore) {
+    /** The scenario of a {@link FaultScript} for messages. */
+    static Scenario withMessages(Mode mode, List<Fault> faults, List<Target> targets, int instances, int maxMessages) {
+        return new Scenario(
+                mode,
+                faults.size() == 1,
+                faults,
+                List.of(Role.ONCE),
+                targets,
+                instances,
+                1,
+                3,
+                20,
+                0,
+                true,
+                settings(256, false, maxMessages));
+    }
+
+    private static WorkerSettings settings(int limit, boolean awaitStore, int maxMessages) {
         return new WorkerSettings(
                 limit,
                 Double.POSITIVE_INFINITY,
@@ -92,6 +117,9 @@ record Scenario(
                 DataSize.ofKilobytes(1),
                 false,
                 awaitStore,
+                Duration.ofDays(7),
+                null,
+                maxMessages,
                 Duration.ofDays(7));
     }
 

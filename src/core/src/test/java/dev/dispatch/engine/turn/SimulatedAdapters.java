@@ -10,6 +10,7 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
@@ -50,6 +51,15 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
                 world.scenario.mode().properties,
                 world.time::nanos,
                 nanos -> instance.sleep(3 * TimeUnit.NANOSECONDS.toMillis(nanos))); // each retry takes real time
+    }
+
+    Acknowledgments acknowledgments() {
+        return new Acknowledgments(
+                instance.process,
+                (caller, all) -> instance.member.view.members().stream()
+                        .filter(member -> member.instance.process.equals(caller))
+                        .forEach(member ->
+                                instance.member.send(member, () -> member.instance.acknowledgments.receive(all))));
     }
 
     private Instances instances() {
@@ -102,10 +112,10 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
     }
 
     private CompletableFuture<Exchange.Answer> exchange(int key, Exchange exchange, Exchange.Watcher watcher) {
-        Exchange sent = world.bug.tamper(exchange, instance.member.replicas[key]);
+        Exchange sent = world.bug.tamper(exchange, instance.member.replicas[key], world.messageBugs);
         var command = new WorkerCommand.ExchangeOperation(
                 new WorkerCommand.ExchangeTurns(sent, !world.scenario.hasStore()), watcher);
-        return instance.submit(key, command).thenApply(command::answer);
+        return instance.submit(key, command).thenApply(command::answer).thenApply(world.messageBugs::tamper);
     }
 
     private CompletableFuture<Map<Integer, Object>> submit(

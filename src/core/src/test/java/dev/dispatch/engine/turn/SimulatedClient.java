@@ -1,11 +1,6 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.call.KindWorkers;
-import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.RosterAccess;
-import dev.dispatch.engine.registry.protocol.RosterCommand;
-import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
@@ -13,14 +8,11 @@ import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 
 /** One call of the real {@link KindWorkers} at an instance, and what came of it. */
-final class SimulatedClient implements RosterAccess {
+final class SimulatedClient {
 
     enum Method {
         ENLIST,
@@ -50,7 +42,6 @@ final class SimulatedClient implements RosterAccess {
     private final long beganAt;
     private boolean hasEnded;
     private boolean wasInOutage;
-    private int commands;
 
     SimulatedClient(WorkerSimulation world, SimulatedInstance instance, Method method, Role role) {
         this.world = world;
@@ -65,7 +56,7 @@ final class SimulatedClient implements RosterAccess {
         world.log("%s calls %s of %s", instance, method, role);
         boolean mustSucceed = world.progress.mustServe(instance);
         try {
-            answer = make(new KindWorkers<>(instance.kind, this, instance.clock), role.name());
+            answer = make(instance.workers(), role.name());
             isAcknowledged = true;
             wasInOutage = world.outageReportedAt >= beganAt;
             world.log("%s has made %s", instance, this);
@@ -92,8 +83,8 @@ final class SimulatedClient implements RosterAccess {
             case RESUME -> workers.resume(name);
             case TERMINATE -> workers.terminate(name);
             case REVIEW -> {
-                new ScheduleReview<>(instance.kind, this, instance.clock)
-                        .run(Set.of(key(name)), instance.process, List.of(instance.process));
+                new ScheduleReview<>(instance.kind, new SimulatedAccess(world, instance), instance.clock)
+                        .run(Set.of(world.key(name)), instance.process, List.of(instance.process));
                 yield true;
             }
         };
@@ -115,50 +106,6 @@ final class SimulatedClient implements RosterAccess {
     /** Whether the call is acknowledged, and must stay despite the faults so far. */
     boolean isBinding() {
         return isAcknowledged && world.guarantees.keepsCall(role.name(), wasInOutage);
-    }
-
-    @Override
-    public int sum(Map<Integer, ? extends RosterCommand<Integer>> sent) {
-        commands++;
-        return use(() -> instance.calls.sum(sent));
-    }
-
-    @Override
-    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
-        if (commands > 0) {
-            instance.sleep(Math.min(200, 4 << Math.min(8, commands)));
-        }
-        return use(() -> instance.calls.query(keys, query));
-    }
-
-    /** Does what {@link ClusterRosters} does, without its lock. */
-    private <T> T use(Supplier<T> request) {
-        if (instance.refusesCalls || instance.isSuspended()) {
-            throw new WorkersUnavailableException("This instance stops, or was frozen", null);
-        }
-        instance.runningCalls++;
-        try {
-            return request.get();
-        } finally {
-            instance.runningCalls--;
-            LockSupport.unpark(
-                    Thread.currentThread()); // an update pauses in virtual time instead, before its next query
-        }
-    }
-
-    @Override
-    public Set<Integer> keys() {
-        return world.keys;
-    }
-
-    @Override
-    public int key(String name) {
-        return world.key(name);
-    }
-
-    @Override
-    public LocatedWorker locate(WorkerSnapshot worker) {
-        return new LocatedWorker(worker, instance.member.id, "");
     }
 
     @Override

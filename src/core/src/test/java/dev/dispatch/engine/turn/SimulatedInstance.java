@@ -3,19 +3,27 @@ package dev.dispatch.engine.turn;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.call.FollowUpDelivery;
+import dev.dispatch.engine.call.FollowUpForwarder;
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.call.KindWorkers;
+import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.DurableCallClient;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
+import dev.dispatch.worker.Workers;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +56,11 @@ final class SimulatedInstance {
     final HazelcastInstance hazelcast;
     final RosterClient client;
     final RosterAccess calls;
+    final Acknowledgments acknowledgments;
+
+    /** Serves the relay and takes the news. Callers use {@link #workers}, which waits in virtual time. */
+    final KindClient<State> kindClient;
+
     final SimulatedMerges merges;
 
     SimulatedMember member;
@@ -64,6 +77,7 @@ final class SimulatedInstance {
 
     private final WorkerSimulation world;
     private final @Nullable SimulatedStore store;
+
     private final ClusterMonitor watch;
     private final TurnLoop<State> loop;
     private final SimulatedThread stepping;
@@ -84,7 +98,10 @@ final class SimulatedInstance {
         SimulatedAdapters adapters = new SimulatedAdapters(world, this);
         hazelcast = adapters.hazelcast();
         client = adapters.client();
-        calls = store == null ? client : new DurableCallClient(kind.name(), client, store.acknowledgments);
+        acknowledgments = adapters.acknowledgments();
+        kindClient = new KindClient<>(kind, clock);
+        kindClient.open(client, new KindClient.Context(Optional.empty(), bytes -> {}, acknowledgments, forwarder()));
+        calls = store == null ? client : new DurableCallClient(kind.name(), client, acknowledgments);
         watch = new ClusterMonitor(client, clock);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
         loop = new TurnLoop<>(
@@ -96,7 +113,9 @@ final class SimulatedInstance {
                 List.of(),
                 null,
                 new KindMetrics(Meters.NONE, kind, () -> WorkerRoster.Count.NONE),
-                world::handle);
+                world::handle,
+                store,
+                (name, roster, news) -> kindClient.onNews(roster, news));
         stepping = new SimulatedThread(
                 time, this::after, () -> Math.max(loop.step(), permit().isGranted() ? 0 : POLL_MILLIS));
     }
@@ -113,6 +132,23 @@ final class SimulatedInstance {
             store.start(watch);
         }
         loop.takeTurns();
+    }
+
+    private FollowUpForwarder forwarder() {
+        return new FollowUpForwarder(
+                new FollowUpDelivery(name -> new FollowUpDelivery.Kind(kind, new SimulatedAccess(world, this)), clock),
+                (round, delay) -> spawn(delay.toMillis(), round),
+                world::handle);
+    }
+
+    /** The real implementation, for one thread. */
+    Workers<State> workers() {
+        RosterAccess rosters = new SimulatedAccess(world, this);
+        return new KindWorkers<>(
+                kind,
+                rosters,
+                new ReplyWaiter(rosters, client, acknowledgments, clock, () -> new SimulatedAnswer<>(this)),
+                clock);
     }
 
     SimulatedStore store() {

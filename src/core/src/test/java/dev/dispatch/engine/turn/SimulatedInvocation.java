@@ -6,6 +6,7 @@ import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.registry.protocol.Call;
+import dev.dispatch.engine.registry.protocol.MessageCommand;
 import dev.dispatch.engine.registry.protocol.RefusableOperation;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
@@ -77,14 +78,16 @@ final class SimulatedInvocation<R extends @Nullable Object> {
             return;
         }
         SimulatedReplica replica = owner.replicas[key];
-        EntryProcessor<Integer, Roster, R> received = world.bug.tamper(received(processor, owner), owner, replica);
+        EntryProcessor<Integer, Roster, R> received =
+                world.bug.tamper(received(processor, owner), owner, replica, world.messageBugs);
         if (received instanceof ReadOnly) {
             respond(owner, received.process(replica.entry));
             return;
         }
         Roster present = replica.roster();
         List<WorkerSnapshot> before = replica.workers();
-        R result = received.process(replica.entry);
+        R result = world.journals.process(received, replica);
+        world.messages.ran(command(), replica);
         world.log(
                 "%s runs %s: %s",
                 owner, this, result instanceof long[] || result instanceof RosterCheckpoint ? "" : result);
@@ -134,7 +137,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                     replica.isComplete = false;
                 }
                 replica.version = version;
-                replay.process(replica.entry);
+                world.journals.process(replay, replica);
                 respond(backup, result);
             }
         });
@@ -177,16 +180,22 @@ final class SimulatedInvocation<R extends @Nullable Object> {
         answer.completeExceptionally(cause);
     }
 
+    private Object command() {
+        return processor instanceof Call call
+                ? call.request().command()
+                : processor instanceof RefusableOperation refusable ? refusable.command() : processor;
+    }
+
     @Override
     public String toString() {
-        Object command = processor instanceof Call call
-                ? call.request().command()
-                : processor instanceof RefusableOperation update ? update.command() : processor;
+        Object command = command();
         return "%s of %s for roster %d"
                 .formatted(
                         command instanceof SaveCommand.Compare
                                 ? command
-                                : command.getClass().getSimpleName(),
+                                : command instanceof MessageCommand.Send send
+                                        ? "Send m" + world.senders.find(send.message()).number
+                                        : command.getClass().getSimpleName(),
                         caller,
                         key);
     }

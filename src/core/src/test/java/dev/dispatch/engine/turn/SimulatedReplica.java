@@ -22,6 +22,8 @@ final class SimulatedReplica {
     /** False if Hazelcast has lost acknowledged operations: this copy descends from an empty partition, or from a backup with a gap. */
     boolean isComplete;
 
+    Journal journal = Journal.EMPTY;
+
     SimulatedReplica(int key) {
         this.entry = new AbstractMap.SimpleEntry<>(key, null);
     }
@@ -36,6 +38,7 @@ final class SimulatedReplica {
         copy.entry.setValue(roster == null ? null : copy(roster));
         copy.version = version;
         copy.isComplete = isComplete;
+        copy.journal = journal;
         return copy;
     }
 

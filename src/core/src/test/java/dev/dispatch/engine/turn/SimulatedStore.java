@@ -1,16 +1,15 @@
 package dev.dispatch.engine.turn;
 
-import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.PermitSource;
+import dev.dispatch.engine.mailbox.StoredKeys;
 import dev.dispatch.engine.membership.Heartbeat;
 import dev.dispatch.engine.membership.LocalMember;
 import dev.dispatch.engine.membership.MemberListPermits;
 import dev.dispatch.engine.membership.MemberListUpdater;
 import dev.dispatch.engine.registry.ClusterMonitor;
-import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
@@ -31,7 +30,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -41,16 +39,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** What only an instance with a store has: the real commit loop, relay, gate and member list, connected to the models. */
-final class SimulatedStore implements LocalMember, Committer, PermitSource {
+final class SimulatedStore implements LocalMember, Committer, PermitSource, StoredKeys {
 
     private static final long FLUSH_MILLIS = 15_000;
 
     final MemberListPermits gate;
-    final Acknowledgments acknowledgments;
 
     private final WorkerSimulation world;
     private final VirtualTime time;
     private final SimulatedInstance instance;
+    private final SimulatedRows.Connection connection;
     private final SimulatedTable table;
     private final Heartbeat heartbeat;
     private final CommitLoop loop;
@@ -67,12 +65,13 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
         this.world = world;
         this.time = world.time;
         this.instance = instance;
-        SimulatedRows.Connection connection = world.database.connect(instance);
+        connection = world.database.connect(instance);
         table = new SimulatedTable(connection) {
             @Override
             public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
                 Map<RosterId, RosterCheckpoint> sent = new TreeMap<>(checkpoints);
-                world.faults.beforeCommit(instance);
+                sent.replaceAll((id, checkpoint) -> world.messageBugs.tamper(checkpoint));
+                world.faults.beforeCommit(instance, sent.values());
                 return connection.write(rows -> save(rows, epoch, sent, now));
             }
         };
@@ -98,13 +97,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
         beating = new SimulatedThread(
                 time, instance::spawn, new MemberListUpdater(heartbeat, gate, this, 1, time::nanos)::step);
         gating = new SimulatedThread(time, instance::after, gate::step);
-        acknowledgments = new Acknowledgments(
-                instance.process,
-                (caller, all) -> instance.member.view.members().stream()
-                        .filter(member -> member.instance.process.equals(caller))
-                        .forEach(member -> instance.member.send(
-                                member,
-                                () -> member.instance.store().acknowledgments.receive(all))));
+
         loop = new CommitLoop(
                 table,
                 world.scenario.mode().properties.store().acknowledge(),
@@ -117,11 +110,10 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
 
     void start(ClusterMonitor watch) {
         heartbeat.listenAt(address(instance));
-        loop.connect(instance.client.instances(), acknowledgments);
+        loop.connect(instance.client.instances(), instance.acknowledgments);
         loop.simulate(committing::wake);
-        KindClient<?> relayed = new KindClient<>(instance.kind, instance.clock);
-        relayed.open(instance.client, Optional.empty(), bytes -> {});
-        loop.setRelay(table.relay(Map.of(SimulatedWorkers.KIND, relayed), instance.clock));
+
+        loop.setRelay(table.relay(Map.of(SimulatedWorkers.KIND, instance.kindClient), instance.clock));
         loop.serve(Map.of(SimulatedWorkers.KIND, instance.client.rosters()));
         watch.subscribe(loop::requestReview);
         gate.subscribe(() -> world.log("%s has %s", instance, gate.permit()));
@@ -254,6 +246,15 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource {
             world.outageReportedAt = time.now();
         }
         return outage;
+    }
+
+    @Override
+    public boolean contains(String kind, String name, String key, long now) {
+        String outage = loop.outage();
+        if (outage != null) {
+            throw new StoreException(outage, false);
+        }
+        return connection.read(rows -> rows.mail.hasKey(name, key, now));
     }
 
     @Override

@@ -72,17 +72,23 @@ final class SimulatedTransactions {
         time.briefly(world.random.nextInt(2_000), () -> {
             written.forEach(this::commit);
             locked.remove(account);
-            world.instances.stream()
-                    .filter(any -> world.random.nextBoolean())
-                    .forEach(instance -> instance.store().requestRelay());
+            wakeRelays();
         });
+    }
+
+    /** Some of the wake-up calls after a commit are lost. */
+    void wakeRelays() {
+        world.instances.stream()
+                .filter(any -> world.random.nextBoolean())
+                .forEach(instance -> instance.store().requestRelay());
     }
 
     private OutboxRow row(String name, Operation operation) {
         rows++;
-        byte[] state = SimulatedWorkers.CODEC.write(new State(Role.ONCE, rows));
+        long id = world.database.rows.nextOutboxId();
+        byte[] state = SimulatedWorkers.CODEC.write(new State(Role.ONCE, (int) id));
         return new OutboxRow(
-                rows,
+                id,
                 new RosterId(SimulatedWorkers.KIND, world.key(name)),
                 operation,
                 time.now(),
@@ -105,8 +111,7 @@ final class SimulatedTransactions {
                 switch (row.operation()) {
                     case ENLIST -> before == ABSENT ? stamp : before;
                     case PUT -> stamp;
-                    case SEND -> throw new UnsupportedOperationException();
-                    case RUN -> before;
+                    case RUN, SEND -> before;
                     case TERMINATE -> ABSENT;
                 });
     }

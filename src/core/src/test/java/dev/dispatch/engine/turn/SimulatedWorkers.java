@@ -2,7 +2,10 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.WorkerEntry;
+import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.engine.state.StateCodec;
+import dev.dispatch.engine.turn.SimulatedMessage.Payload;
+import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
@@ -25,6 +28,8 @@ final class SimulatedWorkers {
     private static final Schedule RARE_IN_NEWER_VERSION = Schedule.every(Duration.ofSeconds(15));
     static final StateCodec<State> CODEC =
             new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(State.class));
+
+    private static final MessageCodec MESSAGES = MessageCodec.of(JsonMapper.shared(), Payload.class);
 
     /** How a worker behaves; also its name. */
     enum Role {
@@ -97,13 +102,19 @@ final class SimulatedWorkers {
         return origins.get(stamp(worker));
     }
 
-    /** The only number in the JSON of the state. A parser would be much slower. */
     static int stamp(WorkerSnapshot worker) {
-        int stamp = 0;
-        for (byte each : WorkerEntry.of(worker).state()) {
-            stamp = Character.isDigit(each) ? 10 * stamp + each - '0' : stamp;
+        return number(WorkerEntry.of(worker).state());
+    }
+
+    /** The only number in some JSON, outside its strings. A parser would be much slower. */
+    static int number(byte[] json) {
+        int number = 0;
+        boolean isInString = false;
+        for (byte each : json) {
+            isInString ^= each == '"';
+            number = !isInString && Character.isDigit(each) ? 10 * number + each - '0' : number;
         }
-        return stamp;
+        return number;
     }
 
     static String describe(@Nullable WorkerSnapshot worker) {
@@ -141,6 +152,10 @@ final class SimulatedWorkers {
                 state.role(), origin(state), null, time.now(), origin(state).nextCronAt());
     }
 
+    State next(SimulatedInstance instance, State state, RunningTurn<?> turn) {
+        return state(state.role(), origin(state), turn.token(), turn.dueAt().toEpochMilli(), nextCronAt(instance));
+    }
+
     private State state(Role role, @Nullable Origin parent, @Nullable Long token, long dueAt, long nextCronAt) {
         origins.add(new Origin(origins.size(), parent, token, time.now(), dueAt, nextCronAt));
         return new State(role, origins.size() - 1);
@@ -152,14 +167,29 @@ final class SimulatedWorkers {
 
     WorkerKind<State> kind(SimulatedInstance instance) {
         boolean isNewer = instance.process.getLeastSignificantBits() % 2 == 0;
-        Worker<State> worker = new Worker<>() {
+        Worker<State> worker = new Receiver<State, Payload>() {
             @Override
             public State turn(State state, Turn turn) throws InterruptedException {
                 time.requireRunning();
                 if (instance.isAlive && SimulatedTransactions.has(turn.name())) {
                     return world.transactions.turn(instance, state, (RunningTurn<?>) turn);
                 }
+                if (instance.isAlive && SimulatedReceivers.has(turn.name())) {
+                    return world.receivers.take(instance, state, null, (RunningTurn<?>) turn);
+                }
                 return instance.isAlive ? take(instance, state, (RunningTurn<?>) turn) : state;
+            }
+
+            @Override
+            public State receive(State state, Payload payload, Turn turn) throws InterruptedException {
+                time.requireRunning();
+                SimulatedMessage message = world.senders.all.get(payload.number());
+                return instance.isAlive ? world.receivers.take(instance, state, message, (RunningTurn<?>) turn) : state;
+            }
+
+            @Override
+            public @Nullable State initial(String name) {
+                return world.receivers.initial(instance, name);
             }
 
             @Override
@@ -167,11 +197,12 @@ final class SimulatedWorkers {
                 return isNewer && state.role() == Role.RARE ? RARE_IN_NEWER_VERSION : state.role().schedule;
             }
         };
-        return new WorkerKind<>(KIND, () -> worker, CODEC, world.scenario.settings());
+        WorkerKind<State> kind = new WorkerKind<>(KIND, () -> worker, CODEC, world.scenario.settings());
+        return world.scenario.targets().isEmpty() ? kind : kind.withMessages(MESSAGES);
     }
 
     private State take(SimulatedInstance instance, State state, RunningTurn<?> turn) throws InterruptedException {
-        world.turns.began(instance, turn, origin(state));
+        world.turns.began(instance, turn, origin(state), null);
         boolean misbehaves = !world.haveFaultsEnded && world.random.nextBoolean();
         switch (state.role()) {
             case SLOW -> time.sleepInterruptibly(world.random.nextInt(2_500));
@@ -199,6 +230,6 @@ final class SimulatedWorkers {
         } else if (state.role() == Role.FINISHING && world.random.nextInt(4) == 0) {
             turn.finish();
         }
-        return state(state.role(), origin(state), turn.token(), turn.dueAt().toEpochMilli(), nextCronAt(instance));
+        return next(instance, state, turn);
     }
 }

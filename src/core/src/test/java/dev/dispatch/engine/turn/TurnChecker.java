@@ -54,8 +54,12 @@ final class TurnChecker {
                         && !worker.state().equals(old.state())
                         && !SimulatedTransactions.has(old.name())) {
                     world.log("%s has %s", owner, worker);
-                    checkCommit(old, worker);
-                    checkAttempt(owner, old, worker);
+                    if (worker.enlistedAt() == old.enlistedAt() || !SimulatedReceivers.has(old.name())) {
+                        checkCommit(old, worker);
+                        checkAttempt(owner, old, worker);
+                    } else { // its messages have created the next worker
+                        noticeHandOut(null, worker);
+                    }
                 }
             }
         }
@@ -66,7 +70,7 @@ final class TurnChecker {
         Origin parent = world.workers.origin(old);
         Origin state = world.workers.origin(worker);
         boolean isNew = state.stamp() != parent.stamp();
-        boolean isTurn = isNew && state.token() != null;
+        boolean isTurn = isNew && state.token() != null && !WorkerEntry.of(old).isReceiving();
         world.require(Invariant.COMMIT_FOLLOWS_ITS_STATE, !isNew || parent.equals(state.parent()), both);
         world.require(Invariant.RETRY_KEEPS_ITS_ID, worker.turns() == old.turns() + (isTurn ? 1 : 0), both);
         world.require(
@@ -84,11 +88,10 @@ final class TurnChecker {
         WorkerEntry before = WorkerEntry.of(old);
         WorkerEntry after = WorkerEntry.of(worker);
         WorkerEntry.Attempt ended = before.attempt();
-        if (after.attempt() != null && !after.attempt().equals(ended)) {
-            handedOut.put(after.attempt().token(), worker);
-            world.require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !after.paused(), both);
-        }
-        if (ended != null && !ended.equals(after.attempt()) && worker.turns() == old.turns()) {
+        noticeHandOut(ended, worker);
+        if (ended != null
+                && !ended.equals(after.attempt())
+                && SimulatedWorkers.stamp(worker) == SimulatedWorkers.stamp(old)) {
             requireApart(
                     Invariant.LEAVE_REPEATS_NO_TURN,
                     worker.name(),
@@ -113,17 +116,28 @@ final class TurnChecker {
         }
     }
 
-    void began(SimulatedInstance instance, RunningTurn<?> turn, Origin state) {
+    private void noticeHandOut(WorkerEntry.@Nullable Attempt before, WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        if (entry.attempt() != null && (before == null || entry.attempt().token() != before.token())) {
+            handedOut.put(entry.attempt().token(), worker);
+            world.require(Invariant.ACKNOWLEDGED_CHANGE_STAYS, !entry.paused(), () -> describe(worker));
+        }
+    }
+
+    /** {@code message} is null for a scheduled turn. */
+    void began(SimulatedInstance instance, RunningTurn<?> turn, Origin state, @Nullable SimulatedMessage message) {
         String name = turn.name();
-        world.log("%s begins %s with %s", instance, name, state);
+        world.log("%s begins %s with %s%s", instance, name, state, message == null ? "" : " and m" + message.number);
         WorkerSnapshot worker = Objects.requireNonNull(handedOut.get(turn.token()));
         Supplier<String> details = () -> describe(worker);
         requireApart(Invariant.ONE_ATTEMPT_AT_A_TIME, name, !isRunning(name), details);
         running.add(new Run(instance, name, turn.token()));
         committed.computeIfAbsent(name, key -> new ArrayList<>()).add(state);
-        world.saves.began(state);
+        world.saves.began(name, state);
         String id = turn.id();
-        String payload = name + "/" + worker.enlistedAt() + "/" + worker.turns() + "/" + state.lastUpdate();
+        String payload = message != null
+                ? name + "/" + Objects.requireNonNullElse(message.key, message.number)
+                : name + "/" + worker.enlistedAt() + "/" + worker.turns() + "/" + state.lastUpdate();
         world.require(
                 Invariant.RETRY_KEEPS_ITS_ID,
                 id.equals(idOfTurn.computeIfAbsent(payload, key -> id))

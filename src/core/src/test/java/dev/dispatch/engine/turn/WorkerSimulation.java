@@ -8,9 +8,13 @@ import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.LocalMemberResetException;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.turn.SimulatedClient.Method;
+import dev.dispatch.engine.turn.SimulatedMessage.Behavior;
+import dev.dispatch.engine.turn.SimulatedMessage.Way;
+import dev.dispatch.engine.turn.SimulatedReceivers.Target;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +39,9 @@ import org.springframework.core.NestedExceptionUtils;
 final class WorkerSimulation {
 
     private static final long SETTLE_MILLIS = 20_000;
+    private static final long DRAIN_MILLIS = 50_000;
     private static final long MAX_MILLIS = 600_000;
+    private static final Pattern MARK = Pattern.compile("Mark\\[number=(\\d+), hash=(-?\\d+)]");
     private static final List<Method> METHODS = Stream.concat(
                     Stream.of(Method.values()),
                     Stream.of(Method.ENLIST, Method.RESUME, Method.UPDATE, Method.UPDATE, Method.UPDATE))
@@ -54,12 +61,17 @@ final class WorkerSimulation {
     final SimulatedDatabase database = new SimulatedDatabase(this);
     final SimulatedWorkers workers = new SimulatedWorkers(this);
     final SimulatedTransactions transactions = new SimulatedTransactions(this);
+    final SimulatedReceivers receivers = new SimulatedReceivers(this);
+    final SimulatedSenders senders = new SimulatedSenders(this);
+    final Journals journals = new Journals(this);
+    final MessageBugs messageBugs = new MessageBugs(this);
     final FaultInjector faults = new FaultInjector(this);
 
     final Guarantees guarantees = new Guarantees(this);
     final TurnChecker turns = new TurnChecker(this);
     final SaveChecker saves = new SaveChecker(this);
     final ReplicaChecker replicas = new ReplicaChecker(this);
+    final MessageChecker messages = new MessageChecker(this);
     final ProgressChecker progress = new ProgressChecker(this);
 
     /** When an instance last said that the store is away. */
@@ -68,10 +80,14 @@ final class WorkerSimulation {
     boolean haveFaultsEnded;
     boolean hasRecovered;
 
+    /** Whether the random calls and messages have ended. */
+    boolean isQuiet;
+
     private final @Nullable FaultScript script;
     private final @Nullable Consumer<String> trace;
     private final Map<Role, List<SimulatedClient>> calls = new EnumMap<>(Role.class);
-    private boolean isQuiet;
+    private final Map<String, Integer> hashes = new HashMap<>();
+
     private int started;
     private int hosts;
 
@@ -83,7 +99,7 @@ final class WorkerSimulation {
     WorkerSimulation(long seed, PlantedBug bug, @Nullable FaultScript script, @Nullable Consumer<String> trace) {
         this.script = script;
         this.random = new SplittableRandom(seed);
-        this.scenario = script == null ? Scenario.of(random) : script.scenario();
+        this.scenario = script == null ? Scenario.of(random) : script.scenario(random);
         this.bug = bug;
         this.trace = trace;
         IntStream.range(0, scenario.rosters()).forEach(keys::add);
@@ -172,12 +188,32 @@ final class WorkerSimulation {
         log("the cluster has recovered");
         hasRecovered = true;
         progress.awaitDueTurns();
+        resumeReceivers();
+        awaitMessages();
         if (scenario.hasStore()) {
             transactions.awaitEffects(SETTLE_MILLIS);
         }
     }
 
+    private void resumeReceivers() {
+        scenario.targets().forEach(target -> any(instances).workers().resume(target.name()));
+    }
+
+    void awaitMessages() {
+        progress.await(Invariant.MAILBOX_DRAINS, DRAIN_MILLIS, messages::backlog);
+    }
+
+    private void checkMessages() {
+        for (Target target : scenario.targets()) {
+            senders.send(any(instances), senders.message("the end", Way.CALL, target, null, Behavior.SUCCEEDS));
+        }
+        awaitMessages();
+        messages.checkEnd();
+        scenario.targets().forEach(target -> turns.checkEnd(target.name(), find(target.name())));
+    }
+
     private void checkEnd() {
+        checkMessages();
         time.after(0, () -> call(Method.UPDATE, any(scenario.roles())));
         time.sleep(1);
         awaitCalls();
@@ -197,6 +233,7 @@ final class WorkerSimulation {
                 Invariant.CALL_ENDS,
                 SETTLE_MILLIS,
                 () -> scenario.roles().stream().filter(this::isCalled).findAny().orElse(null));
+        progress.await(Invariant.CALL_ENDS, DRAIN_MILLIS, () -> senders.isBusy() ? "a sender" : null);
     }
 
     private void awaitStore() {
@@ -222,6 +259,7 @@ final class WorkerSimulation {
     void callSoon() {
         time.after(random.nextInt(100), () -> {
             if (!isQuiet) {
+                senders.act();
                 call(any(METHODS), any(scenario.roles()));
             }
         });
@@ -322,16 +360,16 @@ final class WorkerSimulation {
         return shuffled;
     }
 
-    /** Adds a line to the trace. It shortens ids, marks and times. */
+    /** Adds a line to the trace. It shortens ids and times. It numbers the hashes of marks, because they depend on the random ids of messages. */
     @SuppressWarnings("AnnotateFormatMethod")
     void log(String format, @Nullable Object... arguments) {
         if (trace != null && !time.isOver()) {
             Object[] values = Stream.of(arguments)
                     .map(each -> each instanceof WorkerSnapshot worker ? describe(worker) : each)
                     .toArray();
-            String line = format.formatted(values)
+            String line = MARK.matcher(format.formatted(values))
+                    .replaceAll(mark -> "$1/" + hashes.computeIfAbsent(mark.group(2), hash -> hashes.size()))
                     .replaceAll("\\w{4}(-\\w{4}){3}-\\w{12}", "")
-                    .replaceAll("Mark\\[number=(\\d+), hash=-?(\\d{1,3})\\d*]", "$1/$2")
                     .replaceAll("\\b1800000+(?=\\d)", "");
             trace.accept("%,7d  %s".formatted(time.now() - VirtualTime.START, line));
         }

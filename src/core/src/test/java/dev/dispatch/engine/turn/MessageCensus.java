@@ -1,0 +1,101 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.roster.application.MessageHandler;
+import dev.dispatch.engine.roster.application.OutboxRow;
+import dev.dispatch.engine.roster.application.WorkerRoster;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Where each message is at one moment, either in the store or in the rosters of the owners. */
+final class MessageCensus {
+
+    enum Place {
+        /** A row of the outbox, or a follow-up that its target has not confirmed. */
+        UNDER_WAY,
+        MAILBOX,
+        DEAD_LETTER,
+        HANDLED
+    }
+
+    final List<Journal.Step> steps = new ArrayList<>();
+
+    private final WorkerSimulation world;
+    private final Map<SimulatedMessage, List<Place>> places = new HashMap<>();
+    private final Set<SimulatedMessage> followUps = new HashSet<>();
+    private final List<SimulatedMessage> keyed = new ArrayList<>();
+
+    private MessageCensus(WorkerSimulation world) {
+        this.world = world;
+        world.database.rows.outbox.values().forEach(this::add);
+    }
+
+    /** What a crash of all instances would leave now. */
+    static MessageCensus ofStore(WorkerSimulation world) {
+        MessageCensus census = new MessageCensus(world);
+        world.database.rows.marks.values().forEach(mark -> census.add(world.journals.at(mark)));
+        world.database.rows.mail.messages().forEach(census::add);
+        return census;
+    }
+
+    static MessageCensus ofOwners(WorkerSimulation world) {
+        MessageCensus census = new MessageCensus(world);
+        world.keys.stream().flatMap(world::owned).forEach(replica -> {
+            WorkerRoster roster = replica.roster();
+            if (roster != null) {
+                MessageHandler.Snapshot mail = roster.extras().mail();
+                census.add(replica.journal);
+                mail.messages().forEach(census::add);
+                mail.followUps().forEach(followUp -> census.add(followUp.row()));
+            }
+        });
+        return census;
+    }
+
+    private void add(Journal journal) {
+        steps.addAll(journal.steps());
+        journal.steps().forEach(step -> followUps.addAll(step.followUps()));
+        journal.handled().forEach(message -> add(message, Place.HANDLED));
+        journal.handled().filter(message -> message.key != null).forEach(keyed::add);
+    }
+
+    private void add(OutboxRow row) {
+        if (row.message() != null) {
+            add(world.senders.find(row.message()), Place.UNDER_WAY);
+        }
+    }
+
+    private void add(Envelope envelope) {
+        add(world.senders.find(envelope.message()), envelope.isDead() ? Place.DEAD_LETTER : Place.MAILBOX);
+    }
+
+    private void add(SimulatedMessage message, Place place) {
+        places.computeIfAbsent(message, key -> new ArrayList<>(1)).add(place);
+    }
+
+    List<Place> places(SimulatedMessage message) {
+        return places.getOrDefault(message, List.of());
+    }
+
+    /** Whether the message is gone because another one with its key was handled. */
+    boolean isRepeat(SimulatedMessage message) {
+        return places(message).isEmpty() && keyed.stream().anyMatch(message::sharesKeyWith);
+    }
+
+    boolean accountsFor(SimulatedMessage message) {
+        return !places(message).isEmpty() || isRepeat(message);
+    }
+
+    /** Whether the attempt that has sent this follow-up is committed. */
+    boolean hasTurnOf(SimulatedMessage followUp) {
+        return followUps.contains(followUp);
+    }
+
+    String describe(SimulatedMessage message) {
+        return message + " is in " + places(message);
+    }
+}
