@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The recipes of {@code docs/concepts.md}. */
+/** The recipes of {@code docs/workers.md}. */
 class RecipeTests {
     private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
 
