@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** Checks documents against the repository: links, class names, settings, vocabulary and size. */
+/** Checks documents against the repository: links, class names, settings, warnings, vocabulary and size. */
 class DocumentationTest {
     private static final Path ROOT = Path.of("").toAbsolutePath();
     private static final Path DOCS = ROOT.resolve("docs");
@@ -45,10 +45,13 @@ class DocumentationTest {
     private static final Pattern SETTING =
             Pattern.compile("(?m)^(?:\\| `([A-Z_]+)` )?\\| `(dispatch\\.[^`]+)` \\| `?([^`|]+?)`? \\|.+\\|$");
     private static final Pattern CODE = Pattern.compile("`[^`\n]+`");
+    private static final Pattern WARNING = Pattern.compile("(?s)\\.(?:warn|warning|error|atLevel)\\(.*?;\\R");
+    private static final Pattern TEXT = Pattern.compile("\"[^\"\n]*\\w \\w[^\"\n]*\"");
+    private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| (`[^|]+)\\|");
     private static final Pattern FOREIGN_WORD =
             Pattern.compile("(?i)\\b(centers?|(super)?hero(es)?|city|cities|beats?|patrols?|rosters?)\\b");
 
-    private record Page(Path path, String text) {
+    record Page(Path path, String text) {
 
         /** What a pattern finds, with the page for the message of a failed test; blocks of code are left out. */
         Stream<Found> find(Pattern pattern) {
@@ -68,7 +71,7 @@ class DocumentationTest {
         }
     }
 
-    private record Found(Page page, MatchResult match) {
+    record Found(Page page, MatchResult match) {
         String group(int number) {
             return match.group(number);
         }
@@ -166,6 +169,7 @@ class DocumentationTest {
         settings.putAll(
                 Map.of("dispatch.enabled", "true", "dispatch.web.role", "DISPATCH", "dispatch.web.local", "false"));
         settings.put("dispatch.web.trace-url", "");
+        settings.put("dispatch.recurring-kind", "recurring");
         // The former names have a table of their own
         settings.put("dispatch.instance-name", settings.remove("dispatch.city"));
         settings.put("dispatch.cluster.minimum-instances", settings.remove("dispatch.cluster.minimum-centers"));
@@ -194,6 +198,46 @@ class DocumentationTest {
                         .filter(setting ->
                                 !setting.group(2).replaceAll("[.-]", "_").equalsIgnoreCase(setting.group(1))))
                 .isEmpty();
+    }
+
+    /** Finds only the warnings whose text is part of the logging statement. */
+    @Test
+    void troubleshootingQuotesEachWarningOfTheLibrary() {
+        List<String> quotes = troubleshootingQuotes();
+
+        assertThat(libraryCode()
+                        .flatMap(code -> WARNING.matcher(code).results().map(MatchResult::group))
+                        .filter(TEXT.asPredicate()))
+                .isNotEmpty()
+                .filteredOn(warning -> quotes.stream().noneMatch(quote -> containsQuote(warning, quote)))
+                .isEmpty();
+    }
+
+    @Test
+    void troubleshootingQuotesOnlyTextsOfTheLibrary() {
+        List<String> files = libraryCode().toList();
+
+        assertThat(troubleshootingQuotes())
+                .filteredOn(quote -> files.stream().noneMatch(code -> containsQuote(code, quote)))
+                .isEmpty();
+    }
+
+    private static List<String> troubleshootingQuotes() {
+        return read(DOCS.resolve("troubleshooting.md"))
+                .find(FIRST_CELL)
+                .flatMap(cell -> CODE.matcher(cell.group(1)).results())
+                .map(quote -> quote.group().replace("`", ""))
+                .toList();
+    }
+
+    private static boolean containsQuote(String code, String quote) {
+        return Arrays.stream(quote.split(" … ")).allMatch(code::contains);
+    }
+
+    /** The main sources, with concatenated literals joined. */
+    private static Stream<String> libraryCode() {
+        return files(ROOT.resolve("src/core/src/main/java"), ".java")
+                .map(file -> read(file).text().replaceAll("\"\\s*\\+ \"", ""));
     }
 
     private static boolean leadsSomewhere(Found link) {
@@ -232,13 +276,14 @@ class DocumentationTest {
         return value == null || List.of(value.value()).contains("Infinity") ? "" : String.join(",", value.value());
     }
 
-    private static Stream<Page> documents() {
+    static Stream<Page> documents() {
         Stream<Page> others = Stream.of(
                         "README.md",
                         "CONTRIBUTING.md",
                         "SECURITY.md",
                         "CHANGELOG.md",
                         "examples/site-watch/README.md",
+                        "examples/billing/README.md",
                         ".github/PULL_REQUEST_TEMPLATE.md")
                 .map(name -> read(ROOT.resolve(name)));
         return Stream.concat(others, pages());
