@@ -52,18 +52,7 @@ public final class TurnLoopLifecycle<S> {
             InstantSource clusterClock,
             TaskFailures failures,
             @Nullable StoredKeys keys,
-            NewsListener news) {
-        public Context(
-                HazelcastInstance member,
-                ClusterMonitor cluster,
-                @Nullable Committer committer,
-                List<PoolGate> pools,
-                InstantSource clock,
-                InstantSource clusterClock,
-                TaskFailures failures) {
-            this(member, cluster, committer, pools, clock, clusterClock, failures, null, NewsListener.NONE);
-        }
-    }
+            NewsListener news) {}
 
     private final WorkerKind<S> kind;
     private final RosterClient client;
