@@ -71,20 +71,6 @@ final class TurnLoop<S> {
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
 
-    /** Creates a loop without stored keys and without a listener. */
-    TurnLoop(
-            WorkerKind<S> kind,
-            RosterClient client,
-            @Nullable Committer committer,
-            InstantSource clock,
-            Executor threads,
-            List<PoolGate> pools,
-            @Nullable RateLimit<RunningTurn<?>> rate,
-            KindMetrics metrics,
-            ErrorHandler errors) {
-        this(kind, client, committer, clock, threads, pools, rate, metrics, errors, null, NewsListener.NONE);
-    }
-
     /**
      * Starts nothing yet.
      *

@@ -11,7 +11,6 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
@@ -69,7 +68,6 @@ public record WorkerSettings(
     /** One attempt in eleven days. Slots far enough apart would overflow a time in nanoseconds. */
     private static final double MIN_RATE = 0.000_001;
 
-    @ConstructorBinding
     public WorkerSettings {
         limit = Math.min(limit, MAX_LIMIT);
         timeout = capped(timeout);
@@ -77,32 +75,6 @@ public record WorkerSettings(
         maxRetryAfter = capped(maxRetryAfter);
         keepEnded = capped(keepEnded);
         keepKeys = capped(keepKeys);
-    }
-
-    /** Creates settings with the defaults for attempts and messages. */
-    public WorkerSettings(
-            int limit,
-            double rate,
-            Duration timeout,
-            Duration retryAfter,
-            Duration maxRetryAfter,
-            DataSize maxState,
-            boolean virtualThreads,
-            boolean awaitStore,
-            Duration keepEnded) {
-        this(
-                limit,
-                rate,
-                timeout,
-                retryAfter,
-                maxRetryAfter,
-                maxState,
-                virtualThreads,
-                awaitStore,
-                keepEnded,
-                null,
-                1_000,
-                Duration.ofDays(7));
     }
 
     static Duration capped(Duration duration) {
