@@ -23,6 +23,7 @@ record Shape(String name, String title, List<String> peers, List<String> columns
             List.of("dispatch", "memory", "await-store", "stored", "tls", "db-scheduler", "jobrunr");
 
     private static final String TURNS = "turns cpu cores database compilers p50 p99 latest";
+    private static final String MESSAGES = TURNS + " calls callP50 callP99 failed";
     private static final String ONE_TIME_PEERS = "dispatch memory await-store stored db-scheduler jobrunr";
 
     static final List<Shape> ALL = List.of(
@@ -91,6 +92,28 @@ record Shape(String name, String title, List<String> peers, List<String> columns
                     new Workload(10_000, ASLEEP, 1, Calls.UPDATE),
                     new Workload(1, ASLEEP, 1, Calls.UPDATE)),
             of(
+                    "messages",
+                    "Callers send to one random worker after the other. A handled message counts as a turn.",
+                    "dispatch",
+                    MESSAGES,
+                    new Workload(10_000, ASLEEP, 1, Calls.SEND),
+                    new Workload(10_000, ASLEEP, 1, Calls.CALL)),
+            of(
+                    "mailbox",
+                    "The same with one worker. Sends keep its mailbox full.",
+                    "dispatch",
+                    MESSAGES,
+                    new Workload(1, ASLEEP, 1, Calls.CALL),
+                    new Workload(1, ASLEEP, 1, Calls.SEND),
+                    new Workload(1, ASLEEP, 1, Calls.SEND).withMailbox(10_000)),
+            of(
+                    "keys",
+                    "Each call has a new idempotency key.",
+                    "dispatch",
+                    MESSAGES + " live",
+                    new Workload(10_000, ASLEEP, 1, Calls.CALL).withKeys(100_000),
+                    new Workload(10_000, ASLEEP, 1, Calls.CALL).withKeys(1_000_000)),
+            of(
                     "heap-asleep",
                     "The heap of sleeping workers with four fields, with their backups.",
                     "dispatch",
@@ -107,8 +130,8 @@ record Shape(String name, String title, List<String> peers, List<String> columns
         return new Shape(name, title, List.of(peers.split(" ")), List.of(columns.split(" ")), List.of(workloads));
     }
 
-    /** Dispatch has a store wherever it is compared with a system that has one. */
+    /** Dispatch has a store for messages, and wherever it is compared with a system that has one. */
     boolean hasDatabase() {
-        return peers.contains("db-scheduler");
+        return peers.contains("db-scheduler") || workloads.get(0).hasMessages();
     }
 }

@@ -41,6 +41,7 @@ final class WorkersScenario extends Scenario {
             new Column("cores", "cores", 3),
             new Column("database", "of them the database", 3),
             new Column("compilers", "cores of compilers, not included", 3),
+            new Column("live", "all heaps afterwards MB", 1),
             new Column("heap", "growth of all heaps MB", 1),
             new Column("bytes", "bytes per worker", 0));
 
@@ -52,6 +53,11 @@ final class WorkersScenario extends Scenario {
 
     /** A compiler thread that ends would take its time out of /proc, and most full collections would leave some garbage. */
     private static final String MEASURABLE = "-XX:-UseDynamicNumberOfCompilerThreads -XX:MarkSweepAlwaysCompactCount=1";
+
+    private static final String ADD_KEYS = """
+            INSERT INTO dispatch_keys (digest, kind, name, idempotency_key, expires_at) \
+            SELECT encode(sha256(n::text::bytea), 'base64'), 'devices', 'hero-' || mod(n, %d), md5(n::text), 4e12 \
+            FROM generate_series(1, %d) n""";
 
     private final Shape shape;
 
@@ -110,7 +116,7 @@ final class WorkersScenario extends Scenario {
 
     private Row row(BenchContext context, PeerSystem system, Workload workload, Map<String, String> labels) {
         if (!shape.hasDatabase()) {
-            return row(context, system, workload, labels, () -> 0);
+            return row(context, system, workload, labels, () -> {}, () -> 0);
         }
         try (PostgresqlStore database = new PostgresqlStore(context.logs())) {
             database.empty();
@@ -122,6 +128,7 @@ final class WorkersScenario extends Scenario {
                     system.with("--database", PostgresqlStore.URL_WITH_USER),
                     workload,
                     labels,
+                    () -> addKeys(database, workload),
                     database::cpuSeconds);
         }
     }
@@ -131,8 +138,10 @@ final class WorkersScenario extends Scenario {
             PeerSystem system,
             Workload workload,
             Map<String, String> labels,
+            Runnable fillDatabase,
             DoubleSupplier database) {
         try (Cluster cluster = context.start(system)) {
+            fillDatabase.run();
             if (shape.columns().contains("heap")) {
                 return context.withRepeat(1).repeat(labels, () -> heap(context, cluster, workload));
             }
@@ -143,11 +152,20 @@ final class WorkersScenario extends Scenario {
             }
             List<Node> profiled = context.workers().isProfiled() ? cluster.nodes() : List.of();
             profiled.forEach(node -> node.jcmd("JFR.start name=bench settings=profile"));
-            Row row = context.repeat(labels, () -> window(cluster, context.window(), database));
+            Row row = context.repeat(labels, () -> {
+                Measurements window = window(cluster, context.window(), database);
+                return shape.columns().contains("live") ? window.with("live", cluster.heapBytes() / 1e6) : window;
+            });
             Path logs = context.logs().toAbsolutePath();
             profiled.forEach(
                     node -> node.jcmd("JFR.stop name=bench filename=\"%s.jfr\"".formatted(logs.resolve(node.name()))));
             return row;
+        }
+    }
+
+    private static void addKeys(PostgresqlStore database, Workload workload) {
+        if (workload.keys() > 0) {
+            database.execute(ADD_KEYS.formatted(workload.workers(), workload.keys()));
         }
     }
 

@@ -72,6 +72,12 @@ final class Application {
                 });
     }
 
+    /** Handles a message, which counts as a turn that was due when the message was sent. */
+    Device receive(Device device, Instant sentAt) {
+        lateness.recordValue(Math.max(0, ChronoUnit.MICROS.between(sentAt, Instant.now())));
+        return device.checked(device.dueAt());
+    }
+
     /** Starts the callers of an instance. A light load runs ten times as fast until {@link #settle}, so that its code gets compiled. */
     void start(WorkerSystem system, int instance) {
         speed = workload.workers() <= LIGHT_LOAD ? HURRY : 1;
@@ -98,8 +104,8 @@ final class Application {
             }
             long start = System.nanoTime();
             try {
-                if (workload.calls() == Calls.UPDATE) {
-                    system.update(PeerMember.nameOf(random.nextInt(workload.workers())));
+                if (workload.calls() == Calls.UPDATE || workload.hasMessages()) {
+                    system.change(PeerMember.nameOf(random.nextInt(workload.workers())));
                 } else {
                     String name = caller + "-" + call;
                     system.enlist(name, firstState(name));

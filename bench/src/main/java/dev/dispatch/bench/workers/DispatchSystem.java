@@ -24,9 +24,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** A Spring Boot application with Dispatch. It calls only what the first release has, so it runs with any build. */
+/** A Spring Boot application with Dispatch. Except for messages, it calls only what the first release has, so it runs with any build. */
 final class DispatchSystem implements WorkerSystem {
 
+    private final Workload workload;
     private final List<Workers<Device>> kinds;
 
     /**
@@ -36,15 +37,21 @@ final class DispatchSystem implements WorkerSystem {
      */
     static WorkerSystem of(
             Application application, int firstPort, @Nullable Integer serverPort, @Nullable DataSource database) {
-        int kinds = application.workload().kinds();
+        Workload workload = application.workload();
+        if (workload.hasMessages()) {
+            System.setProperty("dispatch.workers.devices.max-messages", "" + workload.mailbox());
+            return new DispatchSystem(
+                    DeviceReceiver.class, new DeviceReceiver(application), workload, firstPort, database);
+        }
         return serverPort == null
-                ? new DispatchSystem(DeviceWorker.class, new DeviceWorker(application), kinds, firstPort, database)
-                : new DispatchSystem(CallingWorker.class, new CallingWorker(serverPort), kinds, firstPort, database);
+                ? new DispatchSystem(DeviceWorker.class, new DeviceWorker(application), workload, firstPort, database)
+                : new DispatchSystem(CallingWorker.class, new CallingWorker(serverPort), workload, firstPort, database);
     }
 
     private <W extends Worker<Device>> DispatchSystem(
-            Class<W> type, W worker, int kindCount, int firstPort, @Nullable DataSource database) {
-        List<String> names = IntStream.range(0, kindCount)
+            Class<W> type, W worker, Workload workload, int firstPort, @Nullable DataSource database) {
+        this.workload = workload;
+        List<String> names = IntStream.range(0, workload.kinds())
                 .mapToObj(kind -> kind == 0 ? "devices" : "devices" + kind)
                 .toList();
         ConfigurableApplicationContext application = new SpringApplicationBuilder(autoConfiguration())
@@ -102,8 +109,12 @@ final class DispatchSystem implements WorkerSystem {
     }
 
     @Override
-    public void update(String name) {
-        kindOf(name).update(name, device -> device.checked(device.dueAt()));
+    public void change(String name) {
+        if (workload.hasMessages()) {
+            DeviceReceiver.send(workload, kindOf(name), name);
+        } else {
+            kindOf(name).update(name, device -> device.checked(device.dueAt()));
+        }
     }
 
     private Workers<Device> kindOf(String name) {

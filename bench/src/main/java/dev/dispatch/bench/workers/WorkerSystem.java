@@ -16,7 +16,8 @@ interface WorkerSystem {
         devices.forEach(this::enlist);
     }
 
-    default void update(String name) {
-        throw new UnsupportedOperationException("Only Dispatch is measured with updates");
+    /** Changes the state of a worker, by an update or a message as the workload says. */
+    default void change(String name) {
+        throw new UnsupportedOperationException("Only Dispatch is measured with updates and messages");
     }
 }

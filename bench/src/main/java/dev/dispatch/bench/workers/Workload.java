@@ -1,12 +1,18 @@
 package dev.dispatch.bench.workers;
 
+import java.util.Locale;
+
 /**
  * The work that every system gets. Turns do nothing but change their state.
  *
  * @param workers enlisted in batches before the warm-up
  * @param kinds over which the workers are spread
+ * @param mailbox the size of a mailbox
+ * @param keys how many idempotency keys the store has at the start. If there are any, each message has a new one
  */
-public record Workload(int workers, Pace pace, int kinds, Calls calls) {
+public record Workload(int workers, Pace pace, int kinds, Calls calls, int mailbox, int keys) {
+
+    private static final int DEFAULT_MAILBOX = 1_000;
 
     /** When workers take turns. */
     public enum Pace {
@@ -28,7 +34,9 @@ public record Workload(int workers, Pace pace, int kinds, Calls calls) {
         NONE(0, 0),
         ENLIST(32, 0),
         ENLIST_NOW_AND_THEN(3, 300),
-        UPDATE(32, 0);
+        UPDATE(32, 0),
+        SEND(32, 0),
+        CALL(32, 0);
 
         /** At all instances together. */
         final int callers;
@@ -46,14 +54,32 @@ public record Workload(int workers, Pace pace, int kinds, Calls calls) {
         this(workers, pace, 1, Calls.NONE);
     }
 
+    public Workload(int workers, Pace pace, int kinds, Calls calls) {
+        this(workers, pace, kinds, calls, DEFAULT_MAILBOX, 0);
+    }
+
+    public Workload withMailbox(int size) {
+        return new Workload(workers, pace, kinds, calls, size, keys);
+    }
+
+    public Workload withKeys(int count) {
+        return new Workload(workers, pace, kinds, calls, mailbox, count);
+    }
+
+    public boolean hasMessages() {
+        return calls == Calls.SEND || calls == Calls.CALL;
+    }
+
     public Workload withWorkers(int count) {
-        return new Workload(count, pace, kinds, calls);
+        return new Workload(count, pace, kinds, calls, mailbox, keys);
     }
 
     @Override
     public String toString() {
         return (workers == 0 ? "" : workers + ", ")
-                + pace.title
+                + (hasMessages() ? calls.name().toLowerCase(Locale.ROOT) : pace.title)
+                + (mailbox == DEFAULT_MAILBOX ? "" : ", mailbox of " + mailbox)
+                + (keys == 0 ? "" : ", " + keys + " keys")
                 + (kinds == 1 ? "" : ", " + kinds + " kinds")
                 + (calls == Calls.NONE ? "" : ", " + calls.callers + " callers");
     }

@@ -1,0 +1,45 @@
+package dev.dispatch.bench.workers;
+
+import dev.dispatch.bench.cluster.Wait;
+import dev.dispatch.worker.MailboxFullException;
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The worker of the workloads with messages. Other workloads do not load this class, so they run with builds that have no messages. */
+record DeviceReceiver(Application application) implements Receiver<Device, DeviceReceiver.Check> {
+
+    private static final Duration BACKOFF = Duration.ofMillis(200);
+
+    record Check(@Nullable String idempotencyKey, long sentMicros) implements WorkerMessage<Device> {}
+
+    @Override
+    public Device receive(Device device, Check check, Turn turn) {
+        return application.receive(device, Instant.EPOCH.plus(check.sentMicros(), ChronoUnit.MICROS));
+    }
+
+    /** Sends one message, and backs off while the mailbox is full. */
+    static void send(Workload workload, Workers<Device> workers, String name) {
+        Check check = new Check(
+                workload.keys() == 0 ? null : UUID.randomUUID().toString(),
+                ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+        while (true) {
+            try {
+                if (workload.calls() == Workload.Calls.CALL) {
+                    workers.call(name, check);
+                } else {
+                    workers.send(name, check);
+                }
+                return;
+            } catch (MailboxFullException e) {
+                Wait.sleep(BACKOFF);
+            }
+        }
+    }
+}
