@@ -11,19 +11,20 @@ const CHARTS = [
   { name: "backlog", title: "Backlog", format: number, headline: (values) => values.at(-1), period: "overdue now" },
 ];
 
-let minutes;
+let minutes, kind;
 /** The index of the minute that all charts point at, or null. */
 let cursor = null;
 
-export function showCharts(latest) {
+export function showCharts(latest, ofKind) {
   minutes = latest;
+  kind = ofKind;
   $("#charts").hidden = false;
   reconcile($("#charts div"), CHARTS, draw);
 }
 
 function pointAt(index) {
   cursor = index;
-  showCharts(minutes);
+  showCharts(minutes, kind);
 }
 
 function draw(figure, { name, title, format, headline, period, unit = "" }) {
@@ -38,7 +39,7 @@ function draw(figure, { name, title, format, headline, period, unit = "" }) {
 
   const index = cursor ?? last;
   const when = index === last ? "in this minute so far" : `at ${clock(minutes[index].at)}`;
-  write($("h2", figure), title);
+  write($("h2", figure), name === "turns" && kind.receives ? "Turns and messages" : title);
   write($("strong", figure), format(cursor === null ? headline(values) : values[index]));
   write($(".note", figure), cursor === null ? period : when);
   write($(".scale", figure), peak ? format(peak) + unit : "");

@@ -40,7 +40,7 @@ export function kindPage(kindName, refresh) {
       loadList(kind),
     ]);
     return () => {
-      showCharts(minutes);
+      showCharts(minutes, kind);
       showCauses(kind, causes);
       showDeadLetters();
       showList();

@@ -2,7 +2,7 @@
 import { report, showActions } from "./actions.js";
 import { Problem, get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
 import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
-import { TONES, count, end, hasMail, hasSkipped, nextTurn, nounOf, number, past, retention, summary, workersWith } from "./texts.js";
+import { TONES, canHave, count, end, hasSkipped, nextTurn, nounOf, number, past, retention, summary, workersWith } from "./texts.js";
 
 const DEFAULTS = { status: "", cause: "", search: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
@@ -80,7 +80,7 @@ export function workerList(kindName, refresh) {
     for (const link of $("#filters").children) {
       const { status } = link.dataset;
       const workers = workersWith(kind, status);
-      link.hidden = (status === "has-messages" && !hasMail(kind)) || (status === "gave-up" && kind.recurring);
+      link.hidden = !canHave(kind, status);
       link.href = urlWith({ status, cause: "", page: 0 });
       link.ariaCurrent = status === filter.status ? "true" : null;
       write($("span", link), workers === undefined ? "" : number(workers), workers && TONES[status]);

@@ -106,7 +106,7 @@ export function messageList(list, kindName, name, refresh) {
     $("table", section).hidden = !total;
     write($(".note", section), description);
     for (const button of $$(".all button", section)) {
-      button.hidden = !total || (button.value === "retry" && list === "messages");
+      button.hidden = total < 2 || (button.value === "retry" && list === "messages");
       write(button, `${capital(button.value)} all ${number(total)}`);
       // With until, the action spares what arrives while the dialog is open
       bind(button, description, search ? { search, until } : { name, all: true, until });

@@ -2,7 +2,7 @@
 import { report } from "./actions.js";
 import { kindUrl, post } from "./api.js";
 import { $, $$, reconcile, write } from "./dom.js";
-import { TONES, ago, capital, count, duration, hasMail, number, workersWith } from "./texts.js";
+import { TONES, ago, canHave, capital, count, duration, hasMail, number, workersWith } from "./texts.js";
 
 export function showKinds(kinds) {
   $("#overview").hidden = false;
@@ -14,6 +14,7 @@ export function showKinds(kinds) {
       const { status } = link.dataset;
       const workers = workersWith(kind, status);
       const text = status !== "ended" ? number(workers) : kind.keepEndedMillis ? `Up to ${duration(kind.keepEndedMillis)}` : "Not kept";
+      link.hidden = !canHave(kind, status);
       link.href = kindUrl(kind.name, { status });
       link.ariaLabel = `${text} ${status || "workers"} in ${kind.name}`;
       link.classList.toggle("note", workers === 0);

@@ -40,6 +40,9 @@ export const workersWith = (kind, status) => kind[status === "gave-up" ? "gaveUp
 /** A kind that no longer receives messages may still have some. */
 export const hasMail = (kind) => kind.receives || kind.messages > 0 || kind.deadLetters > 0;
 
+/** Whether the workers of a kind can have a status. A recurring job is never paused by its failures. */
+export const canHave = (kind, status) => ({ "has-messages": hasMail(kind), "gave-up": !kind.recurring })[status] ?? true;
+
 /** A recurring job that has used up its attempts is not failing, because it waits for its next time. */
 export const hasSkipped = ({ lastOutcome, failures }) => lastOutcome?.succeeded === false && !failures;
 

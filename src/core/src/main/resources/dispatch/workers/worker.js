@@ -77,6 +77,7 @@ function showDetails(kind, worker) {
   showNext($("#receiving"), receiving && worker);
   showNext($("#next-turn"), !ended && (receiving ? { ...worker, runningSince: null } : worker));
   write($("#last-outcome"), lastOutcome(worker), worker.lastOutcome && (worker.lastOutcome.succeeded ? "success" : "failure"));
+  write($("#turns").previousElementSibling, kind.recurring ? "Has taken" : "Completed"); // a job also counts the turns that gave up
   write($("#turns"), count(worker.turns, "turn"));
   write($("#host"), worker.instance ?? "");
   write($("#enlisted"), past(worker.enlistedAt));

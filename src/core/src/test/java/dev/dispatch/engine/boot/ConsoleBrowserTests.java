@@ -280,6 +280,9 @@ class ConsoleBrowserTests {
             browser.click("#dead-letters tr:last-child summary");
             browser.awaitText("#dead-letters tr:last-child pre", "9007199254740993");
             assertThat(browser.accessibilityProblems("#dead-letters")).isEmpty();
+            assertThat(browser.run(
+                            "const page = document.documentElement; return page.scrollWidth <= page.clientWidth"))
+                    .isEqualTo(true);
 
             bank.isOpen = true;
             wallets.pause("Ada");

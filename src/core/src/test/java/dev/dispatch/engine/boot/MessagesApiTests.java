@@ -66,7 +66,7 @@ class MessagesApiTests {
     @BeforeEach
     void reset() {
         bank.isOpen = true;
-        DeviceApplication.terminateAll(application);
+        wallets.stream().toList().forEach(wallet -> wallets.terminate(wallet.name()));
         assertThat(post(DEAD + "/discard", Map.of("all", true))).hasStatusOk();
     }
 
