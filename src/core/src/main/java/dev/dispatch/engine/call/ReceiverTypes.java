@@ -33,27 +33,13 @@ public final class ReceiverTypes {
                             .formatted(kind));
         }
         try {
-            MessageCodec codec = MessageCodec.of(mapper, resolved(message).getType());
+            MessageCodec codec = MessageCodec.of(mapper, WorkerBean.typeArgument(mapper, beanType, Receiver.class, 1));
             codec.classes().forEach(ReceiverTypes::requireEffectiveKey);
             return codec;
         } catch (IllegalArgumentException e) {
             throw new StartRefusedException(
                     "The Receiver '%s' cannot take its messages. %s".formatted(kind, e.getMessage()));
         }
-    }
-
-    /** Replaces the type variables of generic superclasses, which Jackson would read as their bounds. */
-    private static ResolvableType resolved(ResolvableType type) {
-        if (!type.hasGenerics()) {
-            return ResolvableType.forClass(type.toClass());
-        }
-        return type.hasUnresolvableGenerics()
-                ? type
-                : ResolvableType.forClassWithGenerics(
-                        type.toClass(),
-                        Stream.of(type.getGenerics())
-                                .map(ReceiverTypes::resolved)
-                                .toArray(ResolvableType[]::new));
     }
 
     static void requireScheduleForTurn(Class<?> receiver, String name) {

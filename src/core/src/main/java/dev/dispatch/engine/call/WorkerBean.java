@@ -1,9 +1,13 @@
 package dev.dispatch.engine.call;
 
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.json.JsonMapper;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Worker;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
 import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -74,6 +78,13 @@ record WorkerBean(String name, String kind, ResolvableType type) {
 
     static boolean isValidKind(String kind) {
         return KIND.matcher(kind).matches();
+    }
+
+    /** Returns a type argument of a bean's supertype. Spring would return an inherited argument as a variable, which Jackson reads as its bound. */
+    static JavaType typeArgument(JsonMapper mapper, ResolvableType bean, Class<?> supertype, int index) {
+        Type declared = bean.getType() instanceof ParameterizedType generic ? generic : bean.toClass();
+        JavaType[] arguments = mapper.constructType(declared).findTypeParameters(supertype);
+        return arguments.length > index ? arguments[index] : mapper.constructType(bean.as(supertype).getGeneric(index).toClass());
     }
 
     ResolvableType state() {

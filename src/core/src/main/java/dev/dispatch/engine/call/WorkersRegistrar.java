@@ -127,7 +127,7 @@ public record WorkersRegistrar(
                         kind,
                         SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),
                         new StateCodec<>(
-                                mapper, mapper.constructType(bean.state().getType())),
+                                mapper, WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0)),
                         WorkerSettings.of(
                                 new TestEnvironment(beans.getBean(ConfigurableEnvironment.class))
                                         .settingsOf(kind, Map.of()),
