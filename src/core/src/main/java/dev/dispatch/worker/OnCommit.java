@@ -2,7 +2,7 @@ package dev.dispatch.worker;
 
 /**
  * Changes of workers that take effect when the caller's transaction commits, and never if it rolls back. Changes of one name take effect
- * in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; what this page says of transactions does not apply there.
+ * in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; the rules for transactions do not apply there.
  *
  * <p>With {@code dispatch.store.type=application} and a transaction on that database, a change survives any crash, and takes effect some
  * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it.
@@ -29,6 +29,9 @@ public interface OnCommit<S> {
     /**
      * Sends a message. It becomes a dead letter if there is no such worker then, and {@link Receiver#initial} has returned null. This method
      * always asks for that initial state, in the calling thread.
+     *
+     * <p>The change takes effect when the message enters the mailbox. So a later {@link #put} or {@link #terminate} does not wait until the message
+     * is handled.
      *
      * <p>A full mailbox never refuses the message. The message waits for room, and so do later changes of that name, unless one of them is a
      * {@link #terminate}. A message that is sent at once or by a callback has no place to wait, so it exceeds {@code max-messages} instead.

@@ -34,6 +34,7 @@ record ClockBeans(ManualClock test) implements BeanFactoryPostProcessor, BeanPos
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        // Calls no method of a mock or of a lazy proxy
         if (!(bean instanceof InstantSource) || !bean.getClass().getName().startsWith("java.time.")) {
             return bean;
         }

@@ -107,6 +107,10 @@ public final class FakeCluster {
         duringWait.run();
     }
 
+    public <T> CompletableFuture<T> newFuture() {
+        return new Answer<>();
+    }
+
     public void delayAnswersTo(Class<?> command) {
         delayed = command;
     }
@@ -144,6 +148,9 @@ public final class FakeCluster {
         public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
             if (!isDone()) {
                 park(unit.toNanos(timeout));
+            }
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
             }
             return super.get(0, unit);
         }
