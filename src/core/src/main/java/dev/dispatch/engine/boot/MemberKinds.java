@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -23,7 +24,7 @@ record MemberKinds(Cluster cluster) {
 
     static void publish(Config config, Set<String> kinds, Set<String> jobs) {
         config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, String.join("\n", kinds));
-        config.getMemberAttributeConfig().setAttribute(MemberConfig.JOBS, String.join("\n", jobs));
+        config.getMemberAttributeConfig().setAttribute(MemberConfig.JOBS, String.join("\n", new TreeSet<>(jobs)));
     }
 
     /** The kinds whose Worker beans an instance has. */

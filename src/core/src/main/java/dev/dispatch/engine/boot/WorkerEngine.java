@@ -36,6 +36,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.Ordered;
+import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 
 /**
  * Runs the workers of an application. {@link #start} and {@link #stop} list the parts of the engine in their order.
@@ -179,8 +180,9 @@ final class WorkerEngine
 
     private void reconcileJobs(KindClient<?> jobs) {
         MemberKinds members = new MemberKinds(member().getCluster());
-        JobReconciler reconciler =
-                new JobReconciler(jobs.workers(), jobs.kind().jobNames(), members::jobsByMember, clock);
+        Runnable reconciler = new DelegatingErrorHandlingRunnable(
+                new JobReconciler(jobs.workers(), jobs.kind().jobNames(), members::jobsByMember, clock),
+                context.failures().of("jobs"));
         if (instances().gate().isOpen()) {
             reconciler.run(); // so that an ApplicationRunner finds the jobs
         }

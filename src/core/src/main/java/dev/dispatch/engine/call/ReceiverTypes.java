@@ -5,7 +5,6 @@ import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;

@@ -1,14 +1,12 @@
 package dev.dispatch.engine.call;
 
-import tools.jackson.databind.JavaType;
-import tools.jackson.databind.json.JsonMapper;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Worker;
+import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.lang.reflect.Method;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +17,8 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A {@link Worker} bean, as its definition declares it.
@@ -84,7 +84,9 @@ record WorkerBean(String name, String kind, ResolvableType type) {
     static JavaType typeArgument(JsonMapper mapper, ResolvableType bean, Class<?> supertype, int index) {
         Type declared = bean.getType() instanceof ParameterizedType generic ? generic : bean.toClass();
         JavaType[] arguments = mapper.constructType(declared).findTypeParameters(supertype);
-        return arguments.length > index ? arguments[index] : mapper.constructType(bean.as(supertype).getGeneric(index).toClass());
+        return arguments.length > index
+                ? arguments[index]
+                : mapper.constructType(bean.as(supertype).getGeneric(index).toClass());
     }
 
     ResolvableType state() {

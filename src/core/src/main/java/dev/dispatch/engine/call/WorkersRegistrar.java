@@ -126,8 +126,7 @@ public record WorkersRegistrar(
         return new WorkerKind<S>(
                         kind,
                         SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),
-                        new StateCodec<>(
-                                mapper, WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0)),
+                        new StateCodec<>(mapper, WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0)),
                         WorkerSettings.of(
                                 new TestEnvironment(beans.getBean(ConfigurableEnvironment.class))
                                         .settingsOf(kind, Map.of()),

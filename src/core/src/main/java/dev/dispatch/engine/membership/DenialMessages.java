@@ -33,7 +33,7 @@ record DenialMessages(boolean usesDatabaseDiscovery) {
         if (!snapshot.competitors().isEmpty() && !snapshot.list().contains(snapshot.self())) {
             InstanceRow competitor = snapshot.competitors().get(0);
             return EFFECT
-                    + "the cluster %s at %s keeps the same kinds of workers in this store. Stop that cluster, or give each its own store"
+                    + "the cluster %s at %s keeps the same kinds of workers in this store. Stop that cluster, or give each its own store. If they share only the kind of their jobs, set dispatch.recurring-kind"
                             .formatted(competitor.identity().cluster(), competitor);
         }
         return EFFECT + (side.hasHalf() ? explainWait(side) : explainMissing(side, hasActed));

@@ -1,28 +1,28 @@
 package dev.dispatch.engine.call;
 
-import java.util.List;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.dispatch.worker.Workers;
-import org.junit.jupiter.params.provider.Arguments;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import dev.dispatch.worker.AutoConfigureTestWorkers;
-import org.springframework.context.annotation.Bean;
-import dev.dispatch.worker.Kind;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.springframework.beans.factory.annotation.Qualifier;
-import dev.dispatch.worker.Receiver;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
 import dev.dispatch.engine.settings.Refusals;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import dev.dispatch.worker.AutoConfigureTestWorkers;
+import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerMessage;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
+import dev.dispatch.worker.Workers;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
 
 class WorkersRegistrarTests {
     private final ApplicationContextRunner runner = new ApplicationContextRunner().withUserConfiguration(Kit.class);
@@ -55,26 +55,32 @@ class WorkersRegistrarTests {
         }
     }
 
-    record Client(@Qualifier("notes") TestWorkers<String> first, @Qualifier("drafts") TestWorkers<String> second) {}
+    record Client(
+            @Qualifier("notes") TestWorkers<String> first,
+            @Qualifier("drafts") TestWorkers<String> second) {}
 
     @Test
     void kindNamesTheQualifierAndTheSettings() {
-        runner.withUserConfiguration(NoteWorker.class, SecondKind.class, Client.class).withPropertyValues("dispatch.workers.drafts.max-state=4B").run(context -> {
-            Client client = context.getBean(Client.class);
+        runner.withUserConfiguration(NoteWorker.class, SecondKind.class, Client.class)
+                .withPropertyValues("dispatch.workers.drafts.max-state=4B")
+                .run(context -> {
+                    Client client = context.getBean(Client.class);
 
-            assertThat(client.first().enlist("a", "long text")).isTrue();
-            assertThatThrownBy(() -> client.second().enlist("a", "long text")).hasMessageContaining("dispatch.workers.drafts.max-state");
-        });
+                    assertThat(client.first().enlist("a", "long text")).isTrue();
+                    assertThatThrownBy(() -> client.second().enlist("a", "long text"))
+                            .hasMessageContaining("dispatch.workers.drafts.max-state");
+                });
     }
 
     @Test
     void receiverGetsTheMessagesOfItsGenericSuperclass() {
-        runner.withUserConfiguration(NoteWorker.class, SecondKind.class, Client.class).run(context -> {
-            TestWorkers<String> notes = context.getBean(Client.class).first();
-            notes.enlist("a", "");
+        runner.withUserConfiguration(NoteWorker.class, SecondKind.class, Client.class)
+                .run(context -> {
+                    TestWorkers<String> notes = context.getBean(Client.class).first();
+                    notes.enlist("a", "");
 
-            assertThat(notes.call("a", new Append("x"))).isEqualTo("Append[text=x]");
-        });
+                    assertThat(notes.call("a", new Append("x"))).isEqualTo("Append[text=x]");
+                });
     }
 
     record Item(int count) implements WorkerMessage<List<Item>> {}

@@ -1,12 +1,10 @@
 package dev.dispatch.engine.settings;
 
-import org.springframework.core.NestedExceptionUtils;
-import java.util.Objects;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import java.util.Objects;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
+import org.springframework.core.NestedExceptionUtils;
 
 /** Checks that a start was refused in one line. */
 public final class Refusals {
