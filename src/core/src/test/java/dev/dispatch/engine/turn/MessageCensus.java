@@ -27,7 +27,7 @@ final class MessageCensus {
     private final WorkerSimulation world;
     private final Map<SimulatedMessage, List<Place>> places = new HashMap<>();
     private final Set<SimulatedMessage> followUps = new HashSet<>();
-    private final List<SimulatedMessage> keyed = new ArrayList<>();
+    private final Set<String> handled = new HashSet<>();
 
     private MessageCensus(WorkerSimulation world) {
         this.world = world;
@@ -57,10 +57,10 @@ final class MessageCensus {
     }
 
     private void add(Journal journal) {
-        steps.addAll(journal.steps());
-        journal.steps().forEach(step -> followUps.addAll(step.followUps()));
-        journal.handled().forEach(message -> add(message, Place.HANDLED));
-        journal.handled().filter(message -> message.key != null).forEach(keyed::add);
+        for (Journal.Step step : journal.steps()) {
+steps.add(step);
+followUps.addAll(step.followUps());
+if (step.message() != null) { add(step.message(), Place.HANDLED); handled.add(step.message().identity); } }
     }
 
     private void add(OutboxRow row) {
@@ -83,7 +83,7 @@ final class MessageCensus {
 
     /** Whether the message is gone because another one with its key was handled. */
     boolean isRepeat(SimulatedMessage message) {
-        return places(message).isEmpty() && keyed.stream().anyMatch(message::sharesKeyWith);
+        return places(message).isEmpty() && handled.contains(message.identity);
     }
 
     boolean accountsFor(SimulatedMessage message) {

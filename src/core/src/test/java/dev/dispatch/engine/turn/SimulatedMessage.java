@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import java.util.Objects;
 import dev.dispatch.engine.turn.SimulatedReceivers.Target;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
@@ -54,6 +55,9 @@ final class SimulatedMessage {
     final @Nullable String key;
     final Behavior behavior;
 
+/** Equal for messages with the same target and key, and else unique. */
+final String identity;
+
     Answer answer = Answer.UNKNOWN;
     boolean wasInOutage;
 
@@ -68,6 +72,7 @@ final class SimulatedMessage {
         this.target = target;
         this.key = key;
         this.behavior = behavior;
+this.identity = target + "/" + Objects.requireNonNullElse(key, number);
     }
 
     Payload payload() {
@@ -80,7 +85,7 @@ final class SimulatedMessage {
     }
 
     boolean sharesKeyWith(SimulatedMessage other) {
-        return key != null && key.equals(other.key) && target == other.target && number != other.number;
+        return identity.equals(other.identity) && number != other.number;
     }
 
     /** Order holds for one sender that uses one way, unless the outcome of the earlier message is unknown. */

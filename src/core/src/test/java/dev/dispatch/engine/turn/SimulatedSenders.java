@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedSenders {
 
     private static final int THREADS = 3;
+private static final int BURST = 50;
 
     /** In the order of their numbers. */
     final List<SimulatedMessage> all = new ArrayList<>();
@@ -49,7 +50,7 @@ final class SimulatedSenders {
 
     /** Begins a random activity, unless its thread is still busy. */
     void act() {
-        if (world.scenario.targets().isEmpty() || world.isQuiet) {
+        if (world.scenario.targets().isEmpty() || !hasBudget()) {
             return;
         }
         Target target = world.any(world.scenario.targets());
@@ -69,7 +70,12 @@ final class SimulatedSenders {
         }
     }
 
-    /** Runs a task at any instance, unless the last task of this thread still runs. */
+    /** Each save checks all messages, so their number is limited. Each fault allows a burst. */
+private boolean hasBudget() {
+long seconds = (world.time.now() - VirtualTime.START) / 1_000;
+return !world.isQuiet && all.size() < BURST * (1L + world.faults.injected.size()) + seconds; }
+
+/** Runs a task at any instance, unless the last task of this thread still runs. */
     void run(String thread, Consumer<SimulatedInstance> task) {
         List<SimulatedInstance> awake =
                 world.instances.stream().filter(SimulatedInstance::isAwake).toList();
@@ -209,7 +215,7 @@ final class SimulatedSenders {
     /** Makes changes by {@code afterTurn} in some attempts, and returns the messages among them. */
     List<SimulatedMessage> followUp(SimulatedInstance instance, Target self, Turn turn) {
         List<SimulatedMessage> sent = new ArrayList<>();
-        int count = world.isQuiet || world.random.nextInt(8) > 0 ? 0 : world.random.nextInt(1, 4);
+        int count = !hasBudget() || world.random.nextInt(8) > 0 ? 0 : world.random.nextInt(1, 4);
         for (int i = 0; i < count; i++) {
             OnCommit<State> afterTurn = instance.workers().afterTurn(turn);
             Target target = world.any(world.scenario.targets());

@@ -136,7 +136,7 @@ final class TurnChecker {
         world.saves.began(name, state);
         String id = turn.id();
         String payload = message != null
-                ? name + "/" + Objects.requireNonNullElse(message.key, message.number)
+                ? message.identity
                 : name + "/" + worker.enlistedAt() + "/" + worker.turns() + "/" + state.lastUpdate();
         world.require(
                 Invariant.RETRY_KEEPS_ITS_ID,
