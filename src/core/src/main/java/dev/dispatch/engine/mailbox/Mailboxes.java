@@ -4,10 +4,12 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -17,17 +19,18 @@ public final class Mailboxes {
 
     private final Map<String, Deque<Envelope>> byName = new LinkedHashMap<>();
     private final Map<UUID, Envelope> deadLetters = new LinkedHashMap<>();
+    private final Set<UUID> waiting = new HashSet<>();
     private long lastPosition;
-    private int waiting;
+
     private long bytes;
 
-    /** Adds a dead letter, or adds a message to the end of its mailbox. */
+    /** Adds a dead letter, or adds a message to the end of its mailbox. Its id must not be {@linkplain #contains present}. */
     public void add(Envelope envelope) {
         if (envelope.isDead()) {
             deadLetters.put(envelope.id(), envelope);
         } else {
             byName.computeIfAbsent(envelope.name(), name -> new ArrayDeque<>(2)).add(envelope);
-            waiting++;
+            waiting.add(envelope.id());
         }
         skipPositions(envelope.position());
         bytes += envelope.heapBytes();
@@ -43,7 +46,7 @@ public final class Mailboxes {
             if (mailbox.isEmpty()) {
                 byName.remove(envelope.name());
             }
-            waiting--;
+            waiting.remove(envelope.id());
         }
         bytes -= envelope.heapBytes();
     }
@@ -71,6 +74,11 @@ public final class Mailboxes {
         return byName.values().stream().map(Deque::getFirst);
     }
 
+    /** Whether a message waits, or is a dead letter. */
+    public boolean contains(UUID id) {
+        return waiting.contains(id) || deadLetters.containsKey(id);
+    }
+
     public @Nullable Envelope findDeadLetter(UUID id) {
         return deadLetters.get(id);
     }
@@ -94,7 +102,7 @@ public final class Mailboxes {
     }
 
     public int waiting() {
-        return waiting;
+        return waiting.size();
     }
 
     public long heapBytes() {

@@ -1,5 +1,7 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.turn.SimulatedReceivers.Target;
+
 /** Says which guarantees hold after the faults of a schedule. These are the only exceptions that the checks make. */
 record Guarantees(WorkerSimulation world) {
 
@@ -38,6 +40,11 @@ record Guarantees(WorkerSimulation world) {
         return !world.scenario.hasStore() && world.cluster.wasSplit;
     }
 
+    /** A merge joins two mailboxes, and a backup that has missed a removal still takes all that its owner accepts. */
+    boolean mayOverfillMailboxes() {
+        return mayHaveMerged() || world.cluster.hadGap;
+    }
+
     /** Whether a message must stay once it is acknowledged or committed, in its order, and with the outcome that its caller has seen. */
     boolean keepsMessage(SimulatedMessage message) {
         String target = message.target.name();
@@ -50,6 +57,11 @@ record Guarantees(WorkerSimulation world) {
     /** Whether a message must not take effect twice. A database that goes back brings rows of the outbox back. */
     boolean deliversOnce(SimulatedMessage message) {
         return !message.isRelayed() || keepsKeys();
+    }
+
+    /** Whether each first state begins only one worker. A row of the outbox that has come back can create an ended worker again. */
+    boolean createsOnce(Target target) {
+        return !target.mayEnd() || keepsKeys();
     }
 
     /** Whether idempotency keys must count. They go back with the database. */

@@ -1,9 +1,11 @@
 package dev.dispatch.engine.turn;
 
+import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.registry.protocol.MessageCommand;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.CheckpointMail;
 import dev.dispatch.engine.roster.application.Exchange;
@@ -14,6 +16,7 @@ import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Plants those of the {@linkplain PlantedBug bugs} that concern messages. */
 record MessageBugs(WorkerSimulation world) {
@@ -33,6 +36,15 @@ record MessageBugs(WorkerSimulation world) {
                 send.initial(),
                 world.bug == PlantedBug.SEND_IGNORES_LIMIT ? Integer.MAX_VALUE : send.limit(),
                 send.now());
+    }
+
+    /** Replaces what the backup runs after the owner has run this command. */
+    @SuppressWarnings("unchecked") // nobody reads the answer of a backup
+    <R extends @Nullable Object> @Nullable EntryProcessor<Integer, Roster, R> tamperBackup(
+            @Nullable EntryProcessor<Integer, Roster, R> replay, Object command) {
+        return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT && (Object) replay instanceof MessageCommand.Accept
+                ? (EntryProcessor<Integer, Roster, R>) command
+                : replay;
     }
 
     /** Replaces the result of a message before it is sent. */

@@ -58,9 +58,13 @@ final class MessageCensus {
 
     private void add(Journal journal) {
         for (Journal.Step step : journal.steps()) {
-steps.add(step);
-followUps.addAll(step.followUps());
-if (step.message() != null) { add(step.message(), Place.HANDLED); handled.add(step.message().identity); } }
+            steps.add(step);
+            followUps.addAll(step.followUps());
+            if (step.message() != null) {
+                add(step.message(), Place.HANDLED);
+                handled.add(step.message().identity);
+            }
+        }
     }
 
     private void add(OutboxRow row) {

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.registry.protocol.Call;
 import dev.dispatch.engine.registry.protocol.MessageCommand;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.WorkerRoster;
@@ -70,7 +71,7 @@ final class MessageChecker {
         checkBound(replica);
     }
 
-    /** Only a terminate in the outbox or a merge may overfill a mailbox. */
+    /** Leaves out the receivers that may end, because a terminate in the outbox lets the rows before it exceed the limit. */
     private void checkBound(SimulatedReplica replica) {
         WorkerRoster roster = replica.roster();
         int size = roster == null
@@ -78,8 +79,28 @@ final class MessageChecker {
                 : roster.mailOperations().mailbox(Target.STEADY.name()).size();
         world.require(
                 Invariant.MAILBOX_IS_BOUNDED,
-                size <= world.scenario.settings().maxMessages() || world.guarantees.mayHaveMerged(),
+                size <= world.scenario.settings().maxMessages() || world.guarantees.mayOverfillMailboxes(),
                 () -> size + " messages wait");
+    }
+
+    /** Whether a backup is about to replay a send for the first time, and the owner has accepted that send. */
+    boolean isNewAndAccepted(Object command, @Nullable Object answer, SimulatedReplica backup) {
+        WorkerRoster roster = backup.roster();
+        return command instanceof MessageCommand.Send send
+                && roster != null
+                && roster.isLoaded()
+                && roster.processedCommands().answerTo(send.command(), send.now()) == null
+                && !send.isConflict(
+                        answer instanceof Call.Reply reply ? reply.answer() : (int) Objects.requireNonNull(answer));
+    }
+
+    /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */
+    void checkKept(MessageCommand.Send send, SimulatedReplica backup) {
+        world.require(
+                Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE,
+                Objects.requireNonNull(backup.roster()).extras().mail().messages().stream()
+                        .anyMatch(each -> each.id().equals(send.message().id())),
+                () -> world.senders.find(send.message()));
     }
 
     /** Follows each attempt to save. */

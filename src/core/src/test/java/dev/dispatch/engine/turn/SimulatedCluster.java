@@ -15,6 +15,9 @@ final class SimulatedCluster {
     /** Whether running instances have been in different clusters. */
     boolean wasSplit;
 
+    /** Whether a backup has applied an operation after a gap. */
+    boolean hadGap;
+
     private final WorkerSimulation world;
 
     SimulatedCluster(WorkerSimulation world) {

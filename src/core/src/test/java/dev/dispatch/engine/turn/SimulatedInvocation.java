@@ -101,7 +101,8 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                 && !world.scenario.hasStore()) {
             world.replicas.checkVersion(handOut.command().exchange(), before, present);
         }
-        EntryProcessor<Integer, Roster, R> replay = received.getBackupProcessor();
+        EntryProcessor<Integer, Roster, R> replay =
+                world.messageBugs.tamperBackup(received.getBackupProcessor(), command());
         SimulatedMember backup = owner.view.backup(key);
         if (replay == null || backup == null) {
             respond(owner, result);
@@ -134,10 +135,15 @@ final class SimulatedInvocation<R extends @Nullable Object> {
                 if (version > replica.version + 1) {
                     world.log("%s applies %s after a gap", backup, this);
                     replica.hasGap = true;
+                    world.cluster.hadGap = true;
                     replica.isComplete = false;
                 }
                 replica.version = version;
+                boolean mustKeep = world.messages.isNewAndAccepted(command(), result, replica);
                 world.journals.process(replay, replica);
+                if (mustKeep) {
+                    world.messages.checkKept((MessageCommand.Send) command(), replica);
+                }
                 respond(backup, result);
             }
         });

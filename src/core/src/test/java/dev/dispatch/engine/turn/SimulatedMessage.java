@@ -1,10 +1,10 @@
 package dev.dispatch.engine.turn;
 
-import java.util.Objects;
 import dev.dispatch.engine.turn.SimulatedReceivers.Target;
 import dev.dispatch.engine.turn.SimulatedWorkers.Origin;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import dev.dispatch.worker.WorkerMessage;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One message of a simulation, and what its sender and its receiver have seen of it. */
@@ -55,8 +55,8 @@ final class SimulatedMessage {
     final @Nullable String key;
     final Behavior behavior;
 
-/** Equal for messages with the same target and key, and else unique. */
-final String identity;
+    /** Equal for messages with the same target and key, and else unique. */
+    final String identity;
 
     Answer answer = Answer.UNKNOWN;
     boolean wasInOutage;
@@ -72,7 +72,7 @@ final String identity;
         this.target = target;
         this.key = key;
         this.behavior = behavior;
-this.identity = target + "/" + Objects.requireNonNullElse(key, number);
+        this.identity = target + "/" + Objects.requireNonNullElse(key, number);
     }
 
     Payload payload() {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedSenders {
 
     private static final int THREADS = 3;
-private static final int BURST = 50;
+    private static final int BURST = 50;
 
     /** In the order of their numbers. */
     final List<SimulatedMessage> all = new ArrayList<>();
@@ -71,11 +71,12 @@ private static final int BURST = 50;
     }
 
     /** Each save checks all messages, so their number is limited. Each fault allows a burst. */
-private boolean hasBudget() {
-long seconds = (world.time.now() - VirtualTime.START) / 1_000;
-return !world.isQuiet && all.size() < BURST * (1L + world.faults.injected.size()) + seconds; }
+    private boolean hasBudget() {
+        long seconds = (world.time.now() - VirtualTime.START) / 1_000;
+        return !world.isQuiet && all.size() < BURST * (1L + world.faults.injected.size()) + seconds;
+    }
 
-/** Runs a task at any instance, unless the last task of this thread still runs. */
+    /** Runs a task at any instance, unless the last task of this thread still runs. */
     void run(String thread, Consumer<SimulatedInstance> task) {
         List<SimulatedInstance> awake =
                 world.instances.stream().filter(SimulatedInstance::isAwake).toList();

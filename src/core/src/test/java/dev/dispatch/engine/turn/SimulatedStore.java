@@ -70,8 +70,8 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
             @Override
             public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
                 Map<RosterId, RosterCheckpoint> sent = new TreeMap<>(checkpoints);
-                sent.replaceAll((id, checkpoint) -> world.messageBugs.tamper(checkpoint));
                 world.faults.beforeCommit(instance, sent.values());
+                sent.replaceAll((id, checkpoint) -> world.messageBugs.tamper(checkpoint));
                 return connection.write(rows -> save(rows, epoch, sent, now));
             }
         };

@@ -209,7 +209,9 @@ final class WorkerSimulation {
         }
         awaitMessages();
         messages.checkEnd();
-        scenario.targets().forEach(target -> turns.checkEnd(target.name(), find(target.name())));
+        scenario.targets().stream()
+                .filter(guarantees::createsOnce)
+                .forEach(target -> turns.checkEnd(target.name(), find(target.name())));
     }
 
     private void checkEnd() {

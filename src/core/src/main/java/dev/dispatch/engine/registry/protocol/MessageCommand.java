@@ -48,12 +48,24 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public RosterCommand<Integer> forBackups(Integer answer) {
-            return isConflict(answer) ? new Refuse(command, answer, now) : this;
+            return isConflict(answer) ? new Refuse(command, answer, now) : new Accept(command, message, initial, now);
         }
 
         @Override
         public EntryProcessor<Integer, Roster, @Nullable Integer> operation() {
             return new RefusableOperation(this);
+        }
+    }
+
+    /** Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or no worker, and drop the message. */
+    record Accept(UUID command, Message message, @Nullable NewWorker initial, long now) implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands().once(command, now, () -> {
+                roster.messages().forward(message, initial, Integer.MAX_VALUE, now);
+                return MessageHandler.SendResult.ACCEPTED.ordinal();
+            });
         }
     }
 

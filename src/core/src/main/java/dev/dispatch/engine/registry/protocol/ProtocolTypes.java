@@ -92,6 +92,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.omitted-mail", UnsavedMail.Omission.class),
                 recordType("dispatch.mail", MessageHandler.Snapshot.class),
                 recordType("dispatch.send", MessageCommand.Send.class),
+                recordType("dispatch.accept-send", MessageCommand.Accept.class),
                 recordType("dispatch.refuse-send", MessageCommand.Refuse.class),
                 recordType("dispatch.claim-reply", MessageCommand.ClaimReply.class),
                 recordType("dispatch.find-reply", MessageCommand.FindReply.class),

@@ -40,7 +40,7 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
 
         @Override
         public RosterCommand<Integer> forBackups(Integer answer) {
-            return command.isConflict(answer) ? new Awaited(command.forBackups(answer)) : this;
+            return new Awaited(command.forBackups(answer));
         }
     }
 

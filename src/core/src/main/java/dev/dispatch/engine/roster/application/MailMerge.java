@@ -7,6 +7,7 @@ import dev.dispatch.engine.mailbox.UsedKey;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -71,6 +72,8 @@ final class MailMerge {
         List<Envelope> ordered = messages.values().stream()
                 .sorted(Comparator.comparing((Envelope each) -> !isRunning(each))
                         .thenComparingLong(Envelope::position)
+                        .thenComparingLong(each -> each.message().sentAt())
+                        .thenComparing(each -> each.message().body(), Arrays::compare)
                         .thenComparing(Envelope::id))
                 .toList();
         keys.sort(Comparator.comparingLong(UsedKey::expiresAt));

@@ -82,6 +82,10 @@ public final class MessageHandler {
      * @param initial the worker to create if there is none; null to refuse the message then
      */
     public SendResult send(Message message, @Nullable NewWorker initial, int limit, long now) {
+        if (mailboxes.contains(message.id())) {
+            // A restored database repeats rows of the outbox, and the store has only one row for each id
+            return SendResult.ACCEPTED;
+        }
         SendResult result = check(message.name(), initial, limit);
         if (result == SendResult.ACCEPTED) {
             if (changes.isCallerWaiting()) {
@@ -150,7 +154,13 @@ public final class MessageHandler {
 
     private void wakeIfDue(String name, long now) {
         int slot = workers.find(name);
-        if (slot != NameIndex.ABSENT && workers.dueAt(slot) <= now) {
+        if (slot == NameIndex.ABSENT) {
+            return;
+        }
+        // A scheduled turn may have ended already, with a result that waits for the next batch
+        WorkerEntry entry = workers.entryIfUnpacked(slot);
+        boolean isInTurn = entry != null && entry.attempt() != null && !entry.isReceiving();
+        if (isInTurn || workers.dueAt(slot) <= now) {
             home.askForExchange();
         }
     }

@@ -33,7 +33,9 @@ public final class UnsavedMail {
     UnsavedMail() {}
 
     void addArrival(Envelope envelope, long number, boolean isAwaited) {
-        changes.put(envelope.identity(), new Change(envelope, number, number, isAwaited));
+        // If the message has been here before, the store may still have its row, which a removal must delete
+        long arrival = changes.containsKey(envelope.identity()) ? 0 : number;
+        changes.put(envelope.identity(), new Change(envelope, number, arrival, isAwaited));
     }
 
     void add(MailChange item, long number, long lastCheckpoint) {

@@ -252,6 +252,32 @@ class MailboxTests {
     }
 
     @Test
+    void repeatedRowOfTheOutboxAddsNoSecondCopyOfAMessage() {
+        send("a");
+        send("b");
+        end(begin(), Outcome.GAVE_UP);
+
+        roster.extras().mail().messages().forEach(each -> roster.messages().forward(each.message(), ADA, 10, now));
+
+        assertThat(waiting()).containsExactly("b");
+        assertThat(deadLetters()).containsExactly("a");
+    }
+
+    @Test
+    void storedMessageIsDeletedAlthoughItHasArrivedAgain() {
+        useStore();
+        send("a");
+        RosterCheckpoint first = checkpoint();
+        commit(first);
+        handle();
+
+        roster.messages().forward(first.mail().messages().get(0).message(), ADA, 10, now);
+        end(begin(), Outcome.DUPLICATE);
+
+        assertThat(checkpoint().mail().removed()).hasSize(1);
+    }
+
+    @Test
     void mergeDoesNotHandleAMessageAgain() {
         send("a");
         send("b");
