@@ -163,7 +163,8 @@ class MessagesApiTests {
     @Test
     void retryOfWorkersThatGaveUpLeavesOtherPausedWorkersAlone() {
         bank.isOpen = false;
-        wallets.enlist(Map.of("Fay", Wallet.RENEWING, "Gus", Wallet.EMPTY));
+        wallets.enlist("Fay", Wallet.RENEWING);
+        wallets.enlist("Gus", Wallet.EMPTY);
         wallets.pause("Gus");
         await().until(() -> values("workers/wallets?status=gave-up", "name"), List.of("Fay")::equals);
         assertThat(meters.scrape()).contains("dispatch_workers_gave_up{kind=\"wallets\"} 1.0");
