@@ -36,7 +36,12 @@ async function load() {
   return kind ? loadPage(kind) : () => write($("#missing"), "This application has no such kind of workers.");
 }
 
-async function refresh() {
+/** Refreshes now and soon again, even on a slow instance, because the effect of an action may show only the second time. */
+function refresh() {
+  return poll(REFRESH_MILLIS);
+}
+
+async function poll(maxPauseMillis) {
   clearTimeout(timer);
   if (document.hidden) return;
   const request = ++latest;
@@ -54,8 +59,8 @@ async function refresh() {
     const age = answeredAt ? ` This page shows the data of ${answeredAt.toLocaleTimeString("en", { hourCycle: "h23" })}.` : "";
     showConnection("lost", problem.status === 401 ? "Logged out" : "Reconnecting…", problem.message + age);
   }
-  const pause = Math.min(Math.max(REFRESH_MILLIS, PAUSE_FACTOR * (performance.now() - start)), MAX_REFRESH_MILLIS);
-  if (request === latest) timer = setTimeout(refresh, pause);
+  const pause = Math.min(Math.max(REFRESH_MILLIS, PAUSE_FACTOR * (performance.now() - start)), maxPauseMillis);
+  if (request === latest) timer = setTimeout(() => poll(MAX_REFRESH_MILLIS), pause);
 }
 
 function showConnection(state, text, notice) {
