@@ -46,9 +46,7 @@ public final class OutboxRelay implements Relay {
         boolean isWritable();
 
         /** The size of a mailbox. */
-        default int maxMessages() {
-            return 1_000;
-        }
+        int maxMessages();
 
         /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
         WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} inserts them. Thread-safe. */
+/** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} and saves insert them. Thread-safe. */
 public final class OutboxTable {
 
     /** What {@link OutboxColumns#read} needs of a row {@code o}. */

@@ -27,7 +27,7 @@ public final class WorkerBackoff {
      */
     private record Try(long firstId, long since, long at, long pause, int quota) {
 
-        /** Until then, each pass tries the worker. */
+        /** A worker that is not stalled is tried in each pass, also before its pause is over. */
         boolean isStalled() {
             return pause > RETRY_MILLIS;
         }

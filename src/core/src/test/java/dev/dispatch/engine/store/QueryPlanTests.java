@@ -2,6 +2,7 @@ package dev.dispatch.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.mailbox.UsedKey;
 import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.PendingRow;
@@ -95,6 +96,45 @@ class QueryPlanTests {
                                 .toList()));
 
         assertThat(rowsRead(lookUp)).isZero();
+    }
+
+    @Test
+    void backlogsOfMessagesAreNotReadForOtherWorkers() {
+        RelayedRoster site = new RelayedRoster(table, 10);
+        site.send(new RosterId("sites", 6), "At another instance", ROWS);
+        Runnable deliver = () -> {
+            site.send(OpenStores.SITES, "Eve", 1);
+            site.step();
+            assertThat(site.take("Eve")).hasSize(1);
+        };
+        deliver.run();
+        assertThat(rowsRead(deliver)).isLessThan(ROWS / 10);
+
+        site.send(OpenStores.SITES, "Bob", ROWS);
+        sql.execute("ANALYZE dispatch_outbox");
+        site.runFor(100);
+        site.take("Bob");
+        assertThat(rowsRead(deliver)).isLessThan(ROWS / 10);
+    }
+
+    @Test
+    void removalsAndKeysReadNoOtherRows() {
+        Runnable handle = () -> {
+            TestMail.commit(table, MAILS, TestMail.removals(TestMail.waiting("Ada", 0, 2)));
+            assertThat(KeyTable.findExpiries(table.database(), List.of(KeyTable.Id.of("mails", "Ada", "absent"))))
+                    .isEmpty();
+        };
+        sql.execute("VACUUM ANALYZE dispatch_messages, dispatch_keys");
+        IntStream.range(0, WARM_UP).forEach(run -> handle.run());
+        TestMail.commit(table, MAILS, TestMail.messages(TestMail.waiting("Ada", 0, ROWS)));
+        TestMail.commit(
+                table,
+                MAILS,
+                TestMail.keys(IntStream.range(0, ROWS)
+                        .mapToObj(each -> new UsedKey("Ada", "key " + each, 1))
+                        .toList()));
+
+        assertThat(rowsRead(handle)).isLessThan(10);
     }
 
     private void commit(int rows, int names) {

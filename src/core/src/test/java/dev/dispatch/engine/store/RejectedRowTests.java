@@ -9,6 +9,7 @@ import static dev.dispatch.engine.store.OpenStores.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.CheckpointMail;
@@ -166,5 +167,23 @@ class RejectedRowTests {
                 .isInstanceOfSatisfying(
                         Rejected.class,
                         rejected -> assertThat(rejected.rows().get(mails)).hasSameSizeAs(many.workers()));
+    }
+
+    @Test
+    void relayBacksOffWhileTheRowsOfARejectedWorkerStay() {
+        RelayedRoster site = new RelayedRoster(stores.opened(stores.pool(TestDatabase.H2.create(folder))), 1_000);
+        site.send(SITES, "Bob", 1);
+        site.step();
+        site.roster.saveLog().reject(List.of(new RejectedWorker("Bob", "No")));
+        site.send(SITES, "Bob", OutboxRelay.PAGE + 1);
+        site.send(SITES, "Eve", 1);
+
+        assertThat(site.runFor(10_000)).isLessThan(50);
+        assertThat(site.commands).hasSizeBetween(5, 20);
+        assertThat(site.take("Eve")).hasSize(1);
+
+        site.roster.saveLog().retryRejected(site.roster);
+        site.runFor(3_000);
+        assertThat(site.take("Bob")).hasSize(OutboxRelay.PAGE + 2);
     }
 }

@@ -295,7 +295,8 @@ class WorkerStoreTests {
         next.step(false);
 
         assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.isLoaded() && roster.size() == 2);
-        assertThat(connections).hasValueLessThanOrEqualTo(4); // the marks, the outbox, one page, the fresh marks
+        // The marks, the outbox, the messages, one page, the fresh marks
+        assertThat(connections).hasValueLessThanOrEqualTo(5);
     }
 
     @Test
