@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClient;
 
-/** The example as others build and run it: in a folder of its own, with Dispatch from a clone and from a release. */
+/** The example Site watch as others build and run it: in a folder of its own, with Dispatch from a clone and from a release. */
 class ExampleIT {
     private static final int SITES = 20;
 

@@ -66,13 +66,7 @@ enum Host {
 
     /** Resolves all class paths in one run of Maven, from the poms and jars that users get. */
     static void resolveAll(Path folder) throws IOException, InterruptedException {
-        Maven maven = Maven.withoutDispatch(folder.resolve("repository"));
-        maven.install("dispatch-parent", "pom", Path.of("pom.xml"));
-        maven.install("dispatch-core", "pom", Path.of("src/core/pom.xml"));
-        maven.install("dispatch-core", "jar", Path.of("src/core/target/dispatch-core-%s.jar".formatted(Maven.VERSION)));
-        maven.install("dispatch-spring-boot-starter", "pom", Path.of("src/starter/pom.xml"));
-        maven.install("dispatch-spring-boot-starter", "jar", JAR);
-        maven.install("dispatch", "pom", Path.of("src/bundle/pom.xml"));
+        Maven maven = Maven.withThisBuild(folder.resolve("repository"));
         StringBuilder modules = new StringBuilder();
         for (Host host : values()) {
             for (With with : With.values()) {

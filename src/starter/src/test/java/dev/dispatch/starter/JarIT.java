@@ -49,6 +49,7 @@ class JarIT {
                                 SettingNames.of(DispatchProperties.class).stream(),
                                 Stream.of(
                                         "enabled",
+                                        "recurring-kind",
                                         "web.enabled",
                                         "web.path",
                                         "web.role",

@@ -18,6 +18,18 @@ record Maven(Path repository) {
         return new Maven(repository);
     }
 
+    /** Its repository has the poms and jars that users would get from the running build. */
+    static Maven withThisBuild(Path repository) throws IOException {
+        Maven maven = withoutDispatch(repository);
+        maven.install("dispatch-parent", "pom", Path.of("pom.xml"));
+        maven.install("dispatch-core", "pom", Path.of("src/core/pom.xml"));
+        maven.install("dispatch-core", "jar", Path.of("src/core/target/dispatch-core-%s.jar".formatted(VERSION)));
+        maven.install("dispatch-spring-boot-starter", "pom", Path.of("src/starter/pom.xml"));
+        maven.install("dispatch-spring-boot-starter", "jar", Host.JAR);
+        maven.install("dispatch", "pom", Path.of("src/bundle/pom.xml"));
+        return maven;
+    }
+
     private static void linkAllBut(String name, Path real, Path folder) throws IOException {
         Files.createDirectories(folder);
         try (Stream<Path> entries = Files.list(real)) {
@@ -28,7 +40,7 @@ record Maven(Path repository) {
     }
 
     /** Puts a file of Dispatch into the repository, as its pom or its jar. */
-    void install(String artifact, String type, Path file) throws IOException {
+    private void install(String artifact, String type, Path file) throws IOException {
         Path folder = Files.createDirectories(repository.resolve(Path.of("dev/dispatch", artifact, VERSION)));
         Files.copy(file, folder.resolve("%s-%s.%s".formatted(artifact, VERSION, type)));
     }

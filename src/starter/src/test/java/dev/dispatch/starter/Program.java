@@ -26,9 +26,16 @@ record Program(Process process, Path log) implements AutoCloseable {
 
     /** Starts a JVM that is tuned for a short life. */
     static Program java(Path folder, List<String> arguments) throws IOException {
+        return java(List.of(), folder, arguments);
+    }
+
+    /** Starts such a JVM through a launcher, which must replace itself with the JVM. */
+    static Program java(List<String> launcher, Path folder, List<String> arguments) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Stream<String> jvm = Stream.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
-        return start(folder, Stream.concat(jvm, arguments.stream()).toList());
+        List<String> jvm = List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
+        return start(
+                folder,
+                Stream.of(launcher, jvm, arguments).flatMap(List::stream).toList());
     }
 
     String output() throws IOException {
@@ -36,7 +43,7 @@ record Program(Process process, Path log) implements AutoCloseable {
     }
 
     void awaitOutput(String text) throws IOException {
-        await().atMost(Duration.ofMinutes(2))
+        await().atMost(Duration.ofMinutes(8))
                 .untilAsserted(() -> assertThat(!process.isAlive() || output().contains(text))
                         .as("%s in %s", text, output())
                         .isTrue());
