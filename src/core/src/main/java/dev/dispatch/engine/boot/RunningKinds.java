@@ -19,6 +19,7 @@ import dev.dispatch.engine.registry.protocol.Committer;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.NamingStrategyCheck;
 import dev.dispatch.engine.turn.NewsListener;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
@@ -97,10 +98,14 @@ final class RunningKinds {
         this.store = store;
         this.events = engine.getBean(WorkerEvents.class);
         HeapBudget heap = HeapBudget.of(instances, properties, rosterClients.values());
+        HeapBudget heapOfTurns = heap.withHeadroom();
         FollowUpForwarder followUps = new FollowUpForwarder(
                 new FollowUpDelivery(this::findForFollowUps, clock), this::forwardLater, failures.of("follow-ups"));
         this.calls = new KindClient.Context(
-                store, heap::reserve, Acknowledgments.of(member, instances.process()), followUps);
+                store,
+                bytes -> (CurrentTurn.isPresent() ? heapOfTurns : heap).reserve(bytes),
+                Acknowledgments.of(member, instances.process()),
+                followUps);
     }
 
     private FollowUpDelivery.@Nullable Kind findForFollowUps(String kind) {

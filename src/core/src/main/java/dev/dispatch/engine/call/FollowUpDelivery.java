@@ -7,6 +7,7 @@ import dev.dispatch.engine.registry.protocol.FollowUpCommand.Batches;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.engine.roster.application.FollowUp;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
@@ -18,21 +19,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies the follow-ups of a roster without a store to their targets, and then removes them from that roster. Each target gets its follow-ups in order, and
- * deduplicates them as it does all commands. So a new owner can repeat a delivery, even while the former owner still runs it. Thread-safe.
+ * deduplicates them by their receipts. So a new owner can repeat a delivery, even while the former owner still runs it. Thread-safe.
  *
  * @param kinds returns null for a kind that this instance does not know yet
  */
 public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSource clock) {
 
-    /** A long round confirms in between, well before the targets forget what they have applied. */
+    /** A long round confirms in between, so that a failover repeats little work. */
     private static final long CONFIRM_MILLIS = 1_000;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
@@ -68,23 +69,35 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
         }
         Progress progress = Progress.BLOCKED;
         for (Iterator<Batch> rest = batches.all().iterator(); rest.hasNext(); ) {
-            List<UUID> applied = applySome(rest);
+            List<FollowUp> applied = applySome(rest);
             if (!applied.isEmpty()) {
-                rosters.sum(Map.of(key, new FollowUpCommand.Confirm(applied)));
+                rosters.sum(Map.of(
+                        key,
+                        new FollowUpCommand.Confirm(
+                                applied.stream().map(FollowUp::id).toList())));
+                forgetReceipts(applied);
                 progress = Progress.ADVANCED;
             }
         }
         return progress;
     }
 
-    private List<UUID> applySome(Iterator<Batch> batches) {
-        List<UUID> applied = new ArrayList<>();
+    private List<FollowUp> applySome(Iterator<Batch> batches) {
+        List<FollowUp> applied = new ArrayList<>();
         long start = clock.millis();
         do {
             Batch batch = batches.next();
-            batch.followUps().subList(0, apply(batch)).forEach(followUp -> applied.add(followUp.id()));
+            applied.addAll(batch.followUps().subList(0, apply(batch)));
         } while (batches.hasNext() && Math.abs(clock.millis() - start) < CONFIRM_MILLIS);
         return applied;
+    }
+
+    private void forgetReceipts(List<FollowUp> confirmed) {
+        confirmed.stream()
+                .collect(Collectors.groupingBy(each -> each.row().roster()))
+                .forEach((target, its) -> Objects.requireNonNull(kinds.apply(target.kind()))
+                        .rosters()
+                        .sum(Map.of(target.key(), FollowUpCommand.Forget.of(its))));
     }
 
     /** Returns how many follow-ups the target has confirmed. */

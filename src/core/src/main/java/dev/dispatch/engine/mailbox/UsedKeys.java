@@ -23,11 +23,15 @@ public final class UsedKeys {
         return keys.get(UsedKey.identity(name, key));
     }
 
+    public void remove(String name, String key) {
+        UsedKey removed = keys.remove(UsedKey.identity(name, key));
+        bytes -= removed == null ? 0 : removed.heapBytes();
+    }
+
     public void expire(long now) {
         while (nextExpiry() <= now) {
             UsedKey oldest = keys.values().iterator().next();
-            keys.remove(oldest.identity());
-            bytes -= oldest.heapBytes();
+            remove(oldest.name(), oldest.key());
         }
     }
 

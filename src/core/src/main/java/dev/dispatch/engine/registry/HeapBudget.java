@@ -50,6 +50,14 @@ public final class HeapBudget {
     }
 
     /**
+     * A budget that allows a tenth more, for the changes that turns make. If waiting messages have used up this budget, their receivers
+     * must still be able to handle them.
+     */
+    public HeapBudget withHeadroom() {
+        return new HeapBudget(() -> (long) (1.1 * (double) capacity.getAsLong()), used, nanoTime);
+    }
+
+    /**
      * The bytes that all workers use. A kind that does not answer counts as empty, because the change itself will
      * report that failure.
      */

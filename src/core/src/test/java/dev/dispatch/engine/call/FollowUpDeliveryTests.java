@@ -1,7 +1,9 @@
 package dev.dispatch.engine.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -17,6 +19,7 @@ import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -60,16 +63,18 @@ class FollowUpDeliveryTests {
         when(source.query(any(), any())).thenReturn(Map.of(SOURCE.key(), new FollowUpCommand.Batches(List.of(batch))));
     }
 
-    private int countAfterAMinute() {
-        clock.pass(Duration.ofMinutes(1));
+    private int countAfterAnHour() {
+        clock.pass(Duration.ofHours(1));
         return counters.find("Ada").orElseThrow().state();
     }
 
     @Test
     void followUpWhoseConfirmationsGetLostIsAppliedOnce() {
+        when(source.sum(argThat(commands -> commands.get(0) instanceof FollowUpCommand.Confirm)))
+                .thenThrow(new WorkersUnavailableException("lost", null));
         for (int round = 0; round < 5; round++) {
-            assertThat(delivery.deliver(SOURCE)).isEqualTo(Progress.ADVANCED);
-            assertThat(countAfterAMinute()).isOne();
+            assertThatThrownBy(() -> delivery.deliver(SOURCE)).hasMessage("lost");
+            assertThat(countAfterAnHour()).isOne();
         }
     }
 
@@ -78,6 +83,6 @@ class FollowUpDeliveryTests {
         ManualRoster<Integer> nextOwner = ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
         when(source.sum(any())).then(call -> nextOwner.sum(call.getArgument(0)));
         assertThat(delivery.deliver(SOURCE)).isEqualTo(Progress.BLOCKED);
-        assertThat(countAfterAMinute()).isZero();
+        assertThat(countAfterAnHour()).isZero();
     }
 }

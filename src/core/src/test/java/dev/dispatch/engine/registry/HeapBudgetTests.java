@@ -51,4 +51,12 @@ class HeapBudgetTests {
         used = CAPACITY;
         assertThatExceptionOfType(InsufficientMemoryException.class).isThrownBy(() -> budget.reserve(CAPACITY / 40));
     }
+
+    @Test
+    void turnsHaveBoundedHeadroomInAFullHeap() {
+        used = CAPACITY;
+        budget.withHeadroom().reserve(CAPACITY / 20);
+        assertThatExceptionOfType(InsufficientMemoryException.class)
+                .isThrownBy(() -> budget.withHeadroom().reserve(CAPACITY / 5));
+    }
 }

@@ -30,7 +30,12 @@ class FollowUpTests {
     }
 
     private List<String> targets() {
-        return loop.roster.messages().followUps().map(each -> each.row().name()).toList();
+        return loop.roster
+                .messages()
+                .followUps()
+                .all()
+                .map(each -> each.row().name())
+                .toList();
     }
 
     @Test

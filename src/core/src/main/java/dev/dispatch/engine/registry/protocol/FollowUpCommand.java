@@ -4,17 +4,15 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.application.FollowUp;
+import dev.dispatch.engine.roster.application.FollowUpQueue;
+import dev.dispatch.engine.roster.application.FollowUpReceipts;
 import dev.dispatch.engine.roster.application.NewWorkers;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.OutboxRow.Operation;
 import dev.dispatch.engine.roster.application.WorkerRoster;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The commands and the query that carry {@linkplain FollowUp follow-ups} to their targets without a store, in the order of their use. */
@@ -29,15 +27,14 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
 
         private static final int MAX_SIZE = 100;
 
-        private static Batch startOf(List<FollowUp> all) {
+        private static Batch startOf(List<FollowUp> all, boolean endsTarget) {
             int size = 1;
-            while (size < Math.min(MAX_SIZE, all.size())
+            while (size < all.size()
                     && !is(Operation.PUT, all.get(size))
                     && !is(Operation.TERMINATE, all.get(size - 1))) {
                 size++;
             }
-            return new Batch(
-                    List.copyOf(all.subList(0, size)), all.stream().anyMatch(each -> is(Operation.TERMINATE, each)));
+            return new Batch(List.copyOf(all.subList(0, size)), endsTarget);
         }
 
         private static boolean is(Operation operation, FollowUp followUp) {
@@ -50,19 +47,12 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
     /** Asks the source for one batch for each target. */
     record Find() implements RosterQuery<Batches> {
 
-        private record Target(String kind, String name) {}
-
         @Override
         public Batches run(Roster roster) {
-            Map<Target, List<FollowUp>> byTarget = ((WorkerRoster) roster)
-                    .messages()
-                    .followUps()
-                    .collect(Collectors.groupingBy(
-                            each -> new Target(
-                                    each.row().roster().kind(), each.row().name()),
-                            LinkedHashMap::new,
-                            Collectors.toList()));
-            return new Batches(byTarget.values().stream().map(Batch::startOf).toList());
+            FollowUpQueue queue = ((WorkerRoster) roster).messages().followUps();
+            return new Batches(queue.firstOfEachTarget(Batch.MAX_SIZE)
+                    .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
+                    .toList());
         }
     }
 
@@ -70,31 +60,27 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
      * Answers how many of these follow-ups the source lacks. A query can see the result of a turn before the backups do, and a failover could still undo that turn.
      * This command changes nothing, but its answer waits for the backups.
      */
-    record Verify(Set<UUID> fingerprints) implements FollowUpCommand {
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    record Verify(List<UUID> ids, long[] createdAt) implements FollowUpCommand {
 
         public static Verify of(Batches found) {
-            return new Verify(found.all().stream()
+            List<FollowUp> all = found.all().stream()
                     .flatMap(batch -> batch.followUps().stream())
-                    .map(Verify::fingerprint)
-                    .collect(Collectors.toSet()));
-        }
-
-        /** Another attempt of the turn gives its follow-ups the same ids, but other times. */
-        private static UUID fingerprint(FollowUp followUp) {
-            UUID id = followUp.id();
-            return new UUID(
-                    id.getMostSignificantBits(),
-                    id.getLeastSignificantBits() ^ followUp.row().createdAt());
+                    .toList();
+            return new Verify(
+                    all.stream().map(FollowUp::id).toList(),
+                    all.stream().mapToLong(each -> each.row().createdAt()).toArray());
         }
 
         @Override
         public Integer run(WorkerRoster roster) {
-            long present = roster.messages()
-                    .followUps()
-                    .map(Verify::fingerprint)
-                    .filter(fingerprints::contains)
-                    .count();
-            return fingerprints.size() - (int) present;
+            int missing = 0;
+            for (int i = 0; i < createdAt.length; i++) {
+                FollowUp present = roster.messages().followUps().find(ids.get(i));
+                // Another attempt of the turn gives its follow-ups the same ids, but other times
+                missing += present != null && present.row().createdAt() == createdAt[i] ? 0 : 1;
+            }
+            return missing;
         }
     }
 
@@ -111,10 +97,15 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         public Integer run(WorkerRoster roster) {
             int done = 0;
             for (FollowUp followUp : followUps) {
-                if (roster.processedCommands().answerTo(followUp.id(), now) == null && !tryOn(roster, followUp)) {
+                // After the receipt is forgotten, the processed command still stops a late copy
+                FollowUpReceipts applied = roster.messages().appliedFollowUps();
+                boolean isNew = !applied.contains(followUp)
+                        && roster.processedCommands().answerTo(followUp.id(), now) == null;
+                if (isNew && !tryOn(roster, followUp)) {
                     break;
                 }
                 roster.processedCommands().record(followUp.id(), 1, now);
+                applied.add(followUp, now);
                 done++;
             }
             return done;
@@ -166,7 +157,25 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            roster.messages().confirmFollowUps(ids);
+            ids.forEach(roster.messages().followUps()::remove);
+            return ids.size();
+        }
+    }
+
+    /** Removes the receipts of confirmed follow-ups from their targets, which have these names. Idempotent. */
+    record Forget(List<String> names, List<UUID> ids) implements FollowUpCommand {
+
+        public static Forget of(List<FollowUp> confirmed) {
+            return new Forget(
+                    confirmed.stream().map(each -> each.row().name()).toList(),
+                    confirmed.stream().map(FollowUp::id).toList());
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            for (int i = 0; i < ids.size(); i++) {
+                roster.messages().appliedFollowUps().remove(names.get(i), ids.get(i));
+            }
             return ids.size();
         }
     }

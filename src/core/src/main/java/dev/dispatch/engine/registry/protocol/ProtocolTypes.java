@@ -104,6 +104,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.verify-follow-ups", FollowUpCommand.Verify.class),
                 recordType("dispatch.apply-follow-ups", FollowUpCommand.Apply.class),
                 recordType("dispatch.confirm-follow-ups", FollowUpCommand.Confirm.class),
+                recordType("dispatch.forget-follow-ups", FollowUpCommand.Forget.class),
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
                 recordType("dispatch.refuse-update", WorkerCommand.RefuseUpdate.class),

@@ -68,7 +68,9 @@ final class ExchangeHandler {
         messages.expire(exchange.now());
         long[] revoked = attempts.reconcile(exchange);
         Answer answer = dueTurns.handOut(exchange, request, revoked)
-                .with(home.takeNews(messages.hasFollowUps()), messages.nextCleanupAt());
+                .with(
+                        messages.takeNews(exchange.now()),
+                        Math.min(messages.nextCleanupAt(), messages.followUps().nextReportAt()));
         home.attach(watcher, answer.nextTurnAt());
 
         if (watcher != null && !wasWatched) {

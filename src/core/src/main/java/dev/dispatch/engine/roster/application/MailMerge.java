@@ -12,6 +12,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
@@ -37,6 +39,8 @@ final class MailMerge {
     private final List<UsedKey> keys = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
     private final List<FollowUp> followUps = new ArrayList<>();
+    private final List<UsedKey> receipts = new ArrayList<>();
+    private final Set<UUID> unreported = new TreeSet<>();
     private long lastPosition;
 
     /** {@code merged} already has the workers of both sides. */
@@ -49,11 +53,16 @@ final class MailMerge {
         for (Envelope envelope : mail.messages()) {
             Envelope kept =
                     envelope.isDead() || hasWon.test(envelope) ? envelope : envelope.dead(LOST, envelope.dueAt());
+            if (kept.isDead() && !envelope.isDead()) {
+                unreported.add(kept.id());
+            }
             messages.merge(kept.id(), kept, BinaryOperator.minBy(PREFERENCE));
         }
         mail.keys().stream().filter(hasWon).forEach(keys::add);
         mail.replies().stream().filter(hasWon).forEach(replies::add);
         mail.followUps().stream().filter(hasWon).forEach(followUps::add);
+        receipts.addAll(mail.receipts());
+        unreported.addAll(mail.unreported());
         lastPosition = Math.max(lastPosition, mail.lastPosition());
     }
 
@@ -78,7 +87,8 @@ final class MailMerge {
                 .toList();
         keys.sort(Comparator.comparingLong(UsedKey::expiresAt));
         replies.sort(Comparator.comparingLong(Reply::at));
-        return new MessageHandler.Snapshot(ordered, lastPosition, replies, keys, followUps);
+        return new MessageHandler.Snapshot(
+                ordered, lastPosition, replies, keys, followUps, receipts, List.copyOf(unreported));
     }
 
     /** A running message must stay the first in its mailbox. */

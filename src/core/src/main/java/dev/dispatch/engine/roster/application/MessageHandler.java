@@ -1,6 +1,7 @@
 package dev.dispatch.engine.roster.application;
 
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.MailChange;
 import dev.dispatch.engine.mailbox.Mailboxes;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.RemovedMessage;
@@ -10,10 +11,10 @@ import dev.dispatch.engine.mailbox.UsedKey;
 import dev.dispatch.engine.mailbox.UsedKeys;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.table.NameIndex;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -30,8 +31,8 @@ public final class MessageHandler {
     /** Expired keys and replies wait this long for an exchange that is due anyway. */
     private static final long CLEANUP_DELAY_MILLIS = 5_000;
 
-    /** The estimated heap for a follow-up or another unsaved change. */
-    private static final long CHANGE_BYTES = 600;
+    /** The estimated heap for an unsaved change, without the content of a follow-up. */
+    private static final long CHANGE_BYTES = 300;
 
     /** The answer to a send. {@link #ACCEPTED} comes last, because a merge keeps the highest answer to a command. */
     public enum SendResult {
@@ -46,7 +47,9 @@ public final class MessageHandler {
             long lastPosition,
             List<Reply> replies,
             List<UsedKey> keys,
-            List<FollowUp> followUps) {}
+            List<FollowUp> followUps,
+            List<UsedKey> receipts,
+            List<UUID> unreported) {}
 
     private final Roster roster;
     private final EntryColumns workers;
@@ -56,9 +59,13 @@ public final class MessageHandler {
     private final TurnLoopNotifier home;
     private final Replies replies = new Replies();
 
-    // Both stay empty with a store. Keys and follow-ups then wait in UnsavedMail, until the store has them
+    // These stay empty with a store. Keys and follow-ups then wait in UnsavedMail, until the store has them
     private final UsedKeys keys = new UsedKeys();
-    private final Map<UUID, FollowUp> followUps = new LinkedHashMap<>();
+    private final FollowUpQueue followUps = new FollowUpQueue();
+    private final FollowUpReceipts applied = new FollowUpReceipts();
+
+    /** The dead letters that no home has heard of. They can arise while the roster has no home, such as right after a load. */
+    private final Set<UUID> unreported = new LinkedHashSet<>();
 
     MessageHandler(
             Roster roster,
@@ -252,7 +259,7 @@ public final class MessageHandler {
         if (changes.hasStore()) {
             changes.mailChanged(followUp);
         } else {
-            followUps.put(followUp.id(), followUp);
+            followUps.add(followUp);
         }
         home.askForSave();
     }
@@ -300,8 +307,25 @@ public final class MessageHandler {
         changes.mailChanged(dead);
         reply(envelope, token, null, reason, now);
         if (!isHidden(dead)) {
-            home.reportDeadLetter(dead);
+            report(dead);
         }
+    }
+
+    private void report(Envelope deadLetter) {
+        unreported.add(deadLetter.id());
+        home.askForExchange();
+    }
+
+    /** Collects the news for the answer to an exchange of the home. */
+    RosterNews takeNews(long now) {
+        List<Envelope> deadLetters = unreported.isEmpty()
+                ? List.of()
+                : unreported.stream()
+                        .map(mailboxes::findDeadLetter)
+                        .filter(Objects::nonNull)
+                        .toList();
+        unreported.clear();
+        return home.takeNews(deadLetters, followUps.report(now));
     }
 
     boolean isHidden(Envelope deadLetter) {
@@ -350,25 +374,19 @@ public final class MessageHandler {
 
     // Follow-ups without a store
 
-    boolean hasFollowUps() {
-        return !followUps.isEmpty();
+    public FollowUpQueue followUps() {
+        return followUps;
     }
 
-    /** The follow-ups that their targets have not confirmed, in their order. Always empty with a store. */
-    public Stream<FollowUp> followUps() {
-        return followUps.values().stream();
-    }
-
-    /** Idempotent. */
-    public void confirmFollowUps(List<UUID> ids) {
-        ids.forEach(followUps::remove);
+    public FollowUpReceipts appliedFollowUps() {
+        return applied;
     }
 
     // Housekeeping
 
     void expire(long now) {
         keys.expire(now);
-        replies.expire(now, reply -> forget(reply, home::reportDeadLetter));
+        replies.expire(now, reply -> forget(reply, this::report));
     }
 
     long nextCleanupAt() {
@@ -377,8 +395,13 @@ public final class MessageHandler {
     }
 
     long heapBytes() {
-        int pending = changes.hasStore() ? changes.log().mail().changes().size() : followUps.size();
-        return mailboxes.heapBytes() + replies.heapBytes() + keys.heapBytes() + CHANGE_BYTES * pending;
+        Stream<? extends MailChange> pending = changes.hasStore()
+                ? changes.log().mail().changes().stream().map(UnsavedMail.Change::item)
+                : followUps.all();
+        long pendingBytes = pending.mapToLong(
+                        change -> CHANGE_BYTES + (change instanceof FollowUp followUp ? followUp.heapBytes() : 0))
+                .sum();
+        return mailboxes.heapBytes() + replies.heapBytes() + keys.heapBytes() + pendingBytes;
     }
 
     /** Adds a message from the store. All workers must be restored before, and the messages of a worker must come in the order of their positions. */
@@ -397,7 +420,9 @@ public final class MessageHandler {
                 mailboxes.lastPosition(),
                 replies.all(),
                 keys.all(),
-                List.copyOf(followUps.values()));
+                followUps.all().toList(),
+                applied.receipts.all(),
+                List.copyOf(unreported));
     }
 
     void restore(Snapshot snapshot) {
@@ -408,6 +433,8 @@ public final class MessageHandler {
         mailboxes.skipPositions(snapshot.lastPosition());
         snapshot.replies().forEach(replies::add);
         snapshot.keys().forEach(keys::add);
-        snapshot.followUps().forEach(followUp -> followUps.put(followUp.id(), followUp));
+        snapshot.followUps().forEach(followUps::add);
+        snapshot.receipts().forEach(applied.receipts::add);
+        unreported.addAll(snapshot.unreported());
     }
 }

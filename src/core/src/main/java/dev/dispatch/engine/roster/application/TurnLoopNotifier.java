@@ -25,7 +25,6 @@ final class TurnLoopNotifier {
     /** Whether an exchange of the home is running, whose answer takes the news. */
     private boolean isAnswering;
 
-    private final List<Envelope> deadLetters = new ArrayList<>();
     private final List<RosterNews.GaveUp> gaveUp = new ArrayList<>();
     private final List<Reply> replies = new ArrayList<>();
     private boolean needsSave;
@@ -87,10 +86,6 @@ final class TurnLoopNotifier {
         }
     }
 
-    void reportDeadLetter(Envelope deadLetter) {
-        report(() -> deadLetters.add(deadLetter));
-    }
-
     void reportGaveUp(RosterNews.GaveUp worker) {
         report(() -> gaveUp.add(worker));
     }
@@ -110,13 +105,13 @@ final class TurnLoopNotifier {
         }
     }
 
-    RosterNews takeNews(boolean hasFollowUps) {
+    RosterNews takeNews(List<Envelope> deadLetters, boolean hasFollowUps) {
         if (!needsSave && !hasFollowUps && deadLetters.isEmpty() && gaveUp.isEmpty() && replies.isEmpty()) {
             return RosterNews.NONE;
         }
-        RosterNews news = new RosterNews(
-                List.copyOf(deadLetters), List.copyOf(gaveUp), List.copyOf(replies), needsSave, hasFollowUps);
-        deadLetters.clear();
+        RosterNews news =
+                new RosterNews(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), needsSave, hasFollowUps);
+
         gaveUp.clear();
         replies.clear();
         needsSave = false;

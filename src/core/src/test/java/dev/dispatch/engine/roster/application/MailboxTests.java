@@ -289,4 +289,14 @@ class MailboxTests {
         assertThat(waiting()).containsExactly("b");
         assertThat(deadLetters()).containsExactly("a");
     }
+
+    @Test
+    void deadLetterFromBeforeTheFirstExchangeIsReportedOnce() {
+        send("a");
+        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
+        roster = copy();
+
+        assertThat(roster.messages().takeNews(now).deadLetters()).hasSize(1);
+        assertThat(roster.messages().takeNews(now).deadLetters()).isEmpty();
+    }
 }
