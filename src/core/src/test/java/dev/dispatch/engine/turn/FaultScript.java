@@ -195,8 +195,8 @@ enum FaultScript {
     Scenario scenario(SplittableRandom random) {
         if (!targets.isEmpty()) {
             Scenario.Mode[] modes = Scenario.Mode.values();
-            boolean needsNoStore = this == STALE_MAILBOX_TAKES_OVER || this == SENDERS_NEVER_PAUSE;
-            Scenario.Mode mode = needsNoStore ? modes[random.nextInt(modes.length)] : Scenario.Mode.STORED;
+            boolean fitsAllModes = this == STALE_MAILBOX_TAKES_OVER || this == SENDERS_NEVER_PAUSE;
+            Scenario.Mode mode = fitsAllModes ? modes[random.nextInt(modes.length)] : Scenario.Mode.STORED;
             return Scenario.withMessages(mode, faults, targets, instances, random.nextBoolean() ? 2 : 20);
         }
         // Without await-store, a call that skips the store shows as an early turn, before the crash can lose it

@@ -56,16 +56,16 @@ record Guarantees(WorkerSimulation world) {
 
     /** Whether a message must not take effect twice. A database that goes back brings rows of the outbox back. */
     boolean deliversOnce(SimulatedMessage message) {
-        return !message.isRelayed() || keepsKeys();
+        return !message.isRelayed() || keepsOutboxAndKeys();
     }
 
     /** Whether each first state begins only one worker. A row of the outbox that has come back can create an ended worker again. */
     boolean createsOnce(Target target) {
-        return !target.mayEnd() || keepsKeys();
+        return !target.mayEnd() || keepsOutboxAndKeys();
     }
 
-    /** Whether idempotency keys must count. They go back with the database. */
-    boolean keepsKeys() {
+    /** Whether applied rows of the outbox stay deleted, and idempotency keys count. Both go back with the database. */
+    boolean keepsOutboxAndKeys() {
         return !world.scenario.hasStore() || keepsCommits();
     }
 }

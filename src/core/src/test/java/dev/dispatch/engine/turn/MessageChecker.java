@@ -53,7 +53,9 @@ final class MessageChecker {
             world.require(
                     Invariant.MESSAGE_TAKES_EFFECT_ONCE, message != earlier || !guarantees.deliversOnce(message), both);
             world.require(
-                    Invariant.KEY_TAKES_EFFECT_ONCE, !message.sharesKeyWith(earlier) || !guarantees.keepsKeys(), both);
+                    Invariant.KEY_TAKES_EFFECT_ONCE,
+                    !message.sharesKeyWith(earlier) || !guarantees.keepsOutboxAndKeys(),
+                    both);
             world.require(
                     Invariant.MESSAGES_KEEP_THEIR_ORDER,
                     !message.mustPrecede(earlier) || !guarantees.keepsMessage(message),

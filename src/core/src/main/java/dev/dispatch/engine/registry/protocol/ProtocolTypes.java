@@ -11,6 +11,7 @@ import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.mailbox.Reply;
+import dev.dispatch.engine.mailbox.UnstoredMessages;
 import dev.dispatch.engine.mailbox.UsedKey;
 import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.Placement;
@@ -79,6 +80,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.message-caller", Message.Caller.class),
                 recordType("dispatch.envelope", Envelope.class),
                 recordType("dispatch.removed-message", RemovedMessage.class),
+                recordType("dispatch.unstored-messages", UnstoredMessages.class),
                 recordType("dispatch.used-key", UsedKey.class),
                 recordType("dispatch.reply", Reply.class),
                 recordType("dispatch.mail-count", MailCount.class),

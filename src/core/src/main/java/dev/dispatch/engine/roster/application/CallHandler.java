@@ -116,8 +116,8 @@ final class CallHandler {
             return remember(command, UpdateResult.BUSY, now);
         }
         if (entry.revision() != revision) {
-            // A flood of conflicting updates must not starve a turn that is overdue
-            if (workers.nextTurnAt[slot] >= now - YIELD_MILLIS) {
+            // A flood of conflicting updates must not starve a turn or a message that is overdue
+            if (workers.turnOrMessageAt(slot) >= now - YIELD_MILLIS) {
                 holdForUpdate(slot, entry, now);
             }
             return UpdateResult.OUTDATED;

@@ -131,7 +131,8 @@ final class EntryColumns extends WorkerColumns {
                 : Roster.NEVER;
     }
 
-    private long turnOrMessageAt(int slot) {
+    /** When the scheduled turn or the first message is due, regardless of holds and pauses. */
+    long turnOrMessageAt(int slot) {
         Envelope message = firstMessage(slot);
         return message == null ? nextTurnAt[slot] : Math.min(message.dueAt(), scheduledAt(slot, message));
     }

@@ -3,6 +3,7 @@ package dev.dispatch.engine.roster.application;
 import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.MailChange;
 import dev.dispatch.engine.mailbox.RemovedMessage;
+import dev.dispatch.engine.mailbox.UnstoredMessages;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -44,6 +45,7 @@ public final class UnsavedMail {
             changes.put(item.identity(), new Change(item, number, 0, false));
         } else if (item instanceof RemovedMessage && before.arrival() > lastCheckpoint) {
             changes.remove(item.identity()); // no save has seen this message
+            add(new UnstoredMessages(item.name()), number, lastCheckpoint);
         } else {
             changes.put(item.identity(), new Change(item, number, before.arrival(), before.isAwaited()));
         }

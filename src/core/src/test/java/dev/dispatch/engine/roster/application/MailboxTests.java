@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.mailbox.UsedKey;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
@@ -101,6 +102,24 @@ class MailboxTests {
                         isSuccess ? effects : null));
     }
 
+    private void completeWithoutEffects(WorkerEntry entry) {
+        WorkerEntry.Attempt attempt = entry.runningAttempt();
+        exchange(
+                0,
+                new TurnResult(
+                        "Ada",
+                        attempt.token(),
+                        attempt.turnKey(),
+                        entry.state(),
+                        NEVER,
+                        "",
+                        Outcome.COMPLETED,
+                        0,
+                        null,
+                        0,
+                        null));
+    }
+
     private void handle() {
         end(begin(), Outcome.COMPLETED);
     }
@@ -173,6 +192,33 @@ class MailboxTests {
         roster.saveLog().retryRejected(roster);
 
         assertThat(checkpoint().mail().followUps()).hasSize(earlierSaveCommitsLate ? 0 : 1);
+    }
+
+    @Test
+    void rowOfAHandledMessageStaysInTheOutboxWhileItsWorkerIsRejected() {
+        useStore();
+        OutboxReceipt row = new OutboxReceipt("Ada", 1, now);
+        roster.outbox().applyMessage(row, roster.saveLog().storedMark(), () -> send("a") > 0, false, now);
+        completeWithoutEffects(begin());
+
+        roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
+        RosterCheckpoint without = checkpoint();
+        commit(without);
+        roster.saveLog().retryRejected(roster);
+
+        assertThat(without.receipts()).isEmpty();
+        assertThat(checkpoint().receipts()).containsExactly(row);
+    }
+
+    @Test
+    void conflictingUpdateDoesNotHoldAnOverdueMessage() {
+        long enlistedAt = now;
+        send("a");
+        now += 5_000;
+
+        roster.update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], false, NEVER, now);
+
+        assertThat(exchange(1)).hasSize(1);
     }
 
     @Test
