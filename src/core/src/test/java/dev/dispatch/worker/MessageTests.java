@@ -187,6 +187,29 @@ class MessageTests {
     }
 
     @Test
+    void callerTellsARejectionFromABug() {
+        class TooRude extends MessageRejectedException {
+            TooRude() {
+                super("Too rude: x");
+            }
+        }
+        notebook.actions.put("x", turn -> {
+            throw new IllegalStateException(new TooRude());
+        });
+        notebook.actions.put("y", Notebook::fail);
+
+        assertThatThrownBy(() -> notes.call("Ada", new Note("x", null)))
+                .hasMessageContaining("TooRude")
+                .isInstanceOfSatisfying(
+                        MessageFailedException.class,
+                        e -> assertThat(e.rejection()).contains("Too rude: x"));
+        assertThatThrownBy(() -> notes.call("Ada", new Note("y", null)))
+                .isInstanceOfSatisfying(
+                        MessageFailedException.class,
+                        e -> assertThat(e.rejection()).isEmpty());
+    }
+
+    @Test
     void failedCallHasOneAttemptAndLeavesNeitherKeyNorDeadLetter() {
         notebook.actions.put("x", Notebook::fail);
         assertThatThrownBy(() -> notes.call("Ada", new Note("x", "key")))

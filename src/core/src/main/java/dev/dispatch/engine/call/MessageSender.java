@@ -9,6 +9,7 @@ import dev.dispatch.engine.roster.application.MessageHandler.SendResult;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.Rejections;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageFailedException;
@@ -38,7 +39,7 @@ record MessageSender<S>(WorkerEncoder<S> encoder, RosterAccess rosters, ReplySou
                 kind.settings().timeout().plus(StateUpdater.EXTRA_WAIT));
         byte[] state = reply.state();
         if (state == null) {
-            throw new MessageFailedException(reply.failure());
+            throw new MessageFailedException(reply.failure(), Rejections.reasonOf(reply.failure()));
         }
         try {
             return kind.codec().read(state).state();

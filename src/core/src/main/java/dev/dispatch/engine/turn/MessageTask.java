@@ -11,7 +11,6 @@ import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
 import dev.dispatch.engine.schedule.Timing;
 import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.util.Objects;
@@ -49,10 +48,6 @@ final class MessageTask<S> implements TurnTask<S> {
         this.envelope = Objects.requireNonNull(attempt.message());
         this.message = envelope.message();
         this.keys = keys;
-    }
-
-    static boolean isRejection(CauseChain causes) {
-        return causes.chain().stream().anyMatch(MessageRejectedException.class::isInstance);
     }
 
     @Override
@@ -174,8 +169,9 @@ final class MessageTask<S> implements TurnTask<S> {
         int maxAttempts = message.caller() != null
                 ? 1
                 : Objects.requireNonNullElse(kind.settings().maxAttempts(), DEFAULT_MAX_ATTEMPTS);
-        if (failedAttempts() >= maxAttempts - 1 || isRejection(failure.causes())) {
-            return new Ending(Outcome.GAVE_UP, entry, now, failure.text());
+        String rejection = Rejections.describe(failure.causes());
+        if (failedAttempts() >= maxAttempts - 1 || rejection != null) {
+            return new Ending(Outcome.GAVE_UP, entry, now, Objects.requireNonNullElse(rejection, failure.text()));
         }
         long retryAt = failure.retryAt() != null
                 ? failure.retryAt()
