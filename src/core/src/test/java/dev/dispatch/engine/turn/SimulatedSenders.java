@@ -55,7 +55,9 @@ final class SimulatedSenders {
         }
         Target target = world.any(world.scenario.targets());
         int choice = world.random.nextInt(10);
-        if (choice < 2) {
+        // Without more calls of enlist, this receiver would be absent, and refuse nearly all messages
+        boolean isMissing = target == Target.ENLISTED && world.find(target.name()) == null;
+        if (choice < 2 || (isMissing && world.random.nextInt(3) > 0)) {
             run("operator", instance -> operate(instance, target));
         } else if (choice < 4 && world.scenario.hasStore()) {
             beginTransaction(target);
