@@ -209,7 +209,9 @@ class MessagesInClusterTests {
         assertCallsReachBothOwners(first);
         assertChangesWaitForARunningMessage(texts(first));
         texts(first).call("Bob", new Append("a", "key"));
-        assertThat(storedState("Bob")).isEqualTo("\"a\"");
+        // On a slow machine, prefer-stored may answer before the save
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(storedState("Bob")).isEqualTo("\"a\""));
 
         isAway = true;
         assertThat(texts(first).call("Bob", new Append("b"))).isEqualTo("ab");

@@ -11,7 +11,7 @@ import java.util.UUID;
  */
 public final class FollowUpReceipts {
 
-    /** Only a crash just after the removal leaves a receipt behind for this long. */
+    /** Only a crash or an outage just after the removal leaves a receipt behind for this long. */
     private static final long RETENTION_MILLIS = Duration.ofDays(30).toMillis();
 
     final UsedKeys receipts = new UsedKeys();
@@ -19,7 +19,7 @@ public final class FollowUpReceipts {
     FollowUpReceipts() {}
 
     public void add(FollowUp followUp, long now) {
-        receipts.expire(now);
+
         receipts.add(new UsedKey(followUp.row().name(), followUp.id().toString(), now + RETENTION_MILLIS));
     }
 

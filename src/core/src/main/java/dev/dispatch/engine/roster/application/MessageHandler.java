@@ -386,6 +386,7 @@ public final class MessageHandler {
 
     void expire(long now) {
         keys.expire(now);
+        applied.receipts.expire(now);
         replies.expire(now, reply -> forget(reply, this::report));
     }
 
@@ -401,7 +402,11 @@ public final class MessageHandler {
         long pendingBytes = pending.mapToLong(
                         change -> CHANGE_BYTES + (change instanceof FollowUp followUp ? followUp.heapBytes() : 0))
                 .sum();
-        return mailboxes.heapBytes() + replies.heapBytes() + keys.heapBytes() + pendingBytes;
+        return mailboxes.heapBytes()
+                + replies.heapBytes()
+                + keys.heapBytes()
+                + applied.receipts.heapBytes()
+                + pendingBytes;
     }
 
     /** Adds a message from the store. All workers must be restored before, and the messages of a worker must come in the order of their positions. */

@@ -23,9 +23,14 @@ public record MessageSelection(boolean isDead, WorkerSelection workers, Set<UUID
         return new MessageSelection(true, workers, Set.of(), Long.MAX_VALUE);
     }
 
-    /** When a dead letter became one, or when a waiting message was sent, in epoch milliseconds. */
+    /**
+     * When a dead letter became one, or when a waiting message arrived, in epoch milliseconds. A failure overwrites the time of arrival, so the time of
+     * sending counts then.
+     */
     public static long timeOf(Envelope envelope) {
-        return envelope.isDead() ? envelope.dueAt() : envelope.message().sentAt();
+        return envelope.isDead() || envelope.failure().isEmpty()
+                ? envelope.dueAt()
+                : envelope.message().sentAt();
     }
 
     public MessageSelection withNames(List<String> names) {

@@ -345,4 +345,18 @@ class MailboxTests {
         assertThat(roster.messages().takeNews(now).deadLetters()).hasSize(1);
         assertThat(roster.messages().takeNews(now).deadLetters()).isEmpty();
     }
+
+    @Test
+    void bulkActionSparesAnOldMessageThatArrivesLate() {
+        roster.messages()
+                .forward(
+                        new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, now - 500, null, null),
+                        ADA,
+                        10,
+                        now);
+
+        assertThat(roster.mailOperations().mailbox("Ada"))
+                .map(MessageSelection::timeOf)
+                .containsExactly(now);
+    }
 }
