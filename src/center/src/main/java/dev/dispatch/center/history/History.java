@@ -83,18 +83,32 @@ public class History {
             first = report;
             return;
         }
-        long window = Sample.windowAt(first.at().toEpochMilli());
-        if (Sample.windowAt(report.at().toEpochMilli()) != window) {
-            double seconds = Duration.between(first.at(), report.at()).toMillis() / 1e3;
-            double turnsPerSecond = (report.turns() - first.turns()) / seconds;
-            double fallsPerSecond = (report.fallen() - first.fallen()) / seconds;
-            add(new Sample(center.city(), window, report.heroes(), turnsPerSecond, fallsPerSecond, lateMillis));
+        if (windowOf(report) != windowOf(first)) {
+            add(sample(first, report, report.heroes()));
             first = report;
             lateMillis = 0;
+        } else if (report.turns() > first.turns()) {
+            // This sample remains if the center ends within the window. Other centers then count its heroes
+            add(sample(first, report, 0));
         }
     }
 
-    /** Adds a sample without blocking. Best effort: a failed write is not retried and leaves a gap in the chart. */
+    private Sample sample(CenterReport from, CenterReport to, long heroes) {
+        // The charts add up the rates of all centers, so each rate must be an average over the whole window
+        double seconds = Math.max(
+                        Sample.WINDOW_MILLIS,
+                        Duration.between(from.at(), to.at()).toMillis())
+                / 1e3;
+        double turnsPerSecond = (to.turns() - from.turns()) / seconds;
+        double fallsPerSecond = (to.fallen() - from.fallen()) / seconds;
+        return new Sample(center.city(), windowOf(from), heroes, turnsPerSecond, fallsPerSecond, lateMillis);
+    }
+
+    private static long windowOf(CenterReport report) {
+        return Sample.windowAt(report.at().toEpochMilli());
+    }
+
+    /** Adds or replaces a sample without blocking. Best effort: a failed write is not retried and leaves a gap in the chart. */
     void add(Sample sample) {
         try {
             samples.setAsync(sample.city() + " " + sample.window(), sample).whenComplete((done, failure) -> {

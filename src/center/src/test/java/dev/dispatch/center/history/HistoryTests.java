@@ -81,6 +81,23 @@ class HistoryTests extends SharedClusterTest {
         await().untilAsserted(() -> assertThat(history.latest().samples()).isEmpty());
     }
 
+    @Test
+    void turnsCountInTheWindowsInWhichACenterJoinsAndEnds() {
+        History history = new History(
+                gotham.hazelcast(), gotham.centers().self(), cluster.clock(), gotham.bean(TaskFailures.class));
+        long window = Sample.windowAt(cluster.now()) + 1;
+        long start = window * Sample.WINDOW_MILLIS;
+
+        history.on(report(start + 8_000, 40, 0, 0, 0));
+        history.on(report(start + 10_000, 40, 20, 0, 0));
+        history.on(report(start + 17_000, 39, 90, 1, 5));
+        cluster.pass(Duration.ofSeconds(40));
+
+        await().untilAsserted(() -> assertThat(history.latest().samples().get("Gotham"))
+                .containsExactly(
+                        new Sample("Gotham", window, 40, 2, 0, 0), new Sample("Gotham", window + 1, 0, 7, 0.1, 5)));
+    }
+
     private void sampleWindows(int windows) {
         for (int window = 0; window < windows; window++) {
             cluster.centers().forEach(TestCenter::report);
