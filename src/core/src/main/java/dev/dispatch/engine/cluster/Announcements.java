@@ -69,13 +69,18 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
                     .submitToMembers(new Publication(event), others, new MultiExecutionCallback() {
                         @Override
                         public void onResponse(Member member, @Nullable Object answer) {
+                            if (answer instanceof Throwable failure) {
+                                log.debug("{} may have missed {}", member.getAddress(), event, failure);
+                            }
                             answers.countDown();
                         }
 
                         @Override
                         public void onComplete(Map<Member, Object> all) {}
                     });
-            var unused = answers.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            if (!answers.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.debug("Not all members have confirmed {} within {} ms; going on", event, timeout.toMillis());
+            }
         } catch (HazelcastException | IllegalStateException | RejectedExecutionException e) {
             log.debug(Terms.of("Other instances may have missed {}"), event, e);
         } catch (InterruptedException e) {
