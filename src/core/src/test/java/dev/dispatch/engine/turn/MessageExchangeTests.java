@@ -70,6 +70,19 @@ class MessageExchangeTests {
     }
 
     @Test
+    void rejectionCountsDuringAHandover() {
+        loop.onMessage = turn -> {
+            throw new MessageRejectedException("Closed");
+        };
+        loop.start().beginStop();
+
+        loop.send("a");
+        loop.pass(1_000);
+
+        assertThat(loop.deadLetters()).hasSize(1);
+    }
+
+    @Test
     void droppedAnswerStillBringsItsNews() {
         loop.onMessage = turn -> {
             loop.afterExchange = () -> loop.permit = Permit.PENDING;
