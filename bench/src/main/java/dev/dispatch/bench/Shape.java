@@ -57,7 +57,7 @@ record Shape(
                     new Workload(0, ONCE, 1, Calls.ENLIST_ON_COMMIT)),
             withStore(
                     "now-and-then",
-                    "Ten workers with one turn a second. Lateness counts from the call of enlist.",
+                    "Ten workers are enlisted each second, and each finishes in its first turn. Lateness counts from the call of enlist.",
                     ONE_TIME_PEERS,
                     "turns p50 p99 latest callP50 failed",
                     new Workload(0, ONCE, 1, Calls.ENLIST_NOW_AND_THEN)),

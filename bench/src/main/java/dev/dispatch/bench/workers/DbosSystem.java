@@ -10,7 +10,7 @@ import javax.sql.DataSource;
  * An instance of DBOS, for workers with one turn. A worker is a workflow without steps that starts at the calling instance. That takes the fewest
  * writes: a queue would add one, and so would a step.
  */
-public final class DbosSystem implements WorkerSystem {
+final class DbosSystem implements WorkerSystem {
 
     private final DBOS dbos;
     private final Checks checks;

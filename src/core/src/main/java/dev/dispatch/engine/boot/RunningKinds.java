@@ -105,7 +105,7 @@ final class RunningKinds {
         this.calls = new KindClient.Context(
                 store,
                 bytes -> (CurrentTurn.isPresent() ? heapOfTurns : heap).reserve(bytes),
-                Acknowledgments.of(member, instances.process()),
+                Acknowledgments.register(member, instances.process()),
                 followUps);
     }
 

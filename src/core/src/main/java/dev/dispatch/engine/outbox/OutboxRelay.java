@@ -39,7 +39,10 @@ public final class OutboxRelay implements Relay {
     /** How soon applied rows are saved. A short turn has ended by then, so one save covers both the row and the turn. */
     static final long SAVE_MILLIS = 20;
 
-    /** After a pass with this many workers, the relay is {@linkplain #isBusy busy}. Each worker then delays the next pass, up to a limit. */
+    /**
+     * After a pass with this many workers, the relay is {@linkplain #isBusy busy}: it pauses, so that the next pass finds a larger batch. The pause
+     * grows with the number of workers, up to a limit.
+     */
     private static final int BUSY_WORKERS = 5;
 
     private static final long MILLIS_PER_WORKER = SAVE_MILLIS / BUSY_WORKERS;

@@ -146,7 +146,7 @@ public abstract class StoreLoop {
         boolean isLast = false;
         while (pause != DONE && !Thread.currentThread().isInterrupted()) {
             delay.await();
-            // unpark() alone is not enough, because a wait within the last step may have consumed it
+            // A wait within the last step may have consumed the unpark(), so the flags decide
             boolean isDue = isStopping ? !isLast : isWakeUpRequested && backoffMillis == 0;
             LockSupport.parkNanos(isDue ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
             isWakeUpRequested = false;

@@ -127,7 +127,10 @@ public final class TurnLoopLifecycle<S> {
         return metrics.lateness();
     }
 
-    /** Goes on taking turns. But the stop of the application may make them fail, so the next owner repeats a failed turn without counting it. */
+    /**
+     * Notes that the application has begun to stop. Turns go on, but may now fail because their beans have stopped. Such a failure does not count,
+     * and the next owner repeats the turn.
+     */
     public void beginStop() {
         loop.beginStop();
     }

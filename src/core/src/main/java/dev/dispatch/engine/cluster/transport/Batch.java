@@ -75,7 +75,10 @@ final class Batch extends Operation implements IdentifiedDataSerializable, Allow
     @Override
     public void logError(Throwable failure) {
         if (failure instanceof RetryableException || failure instanceof HazelcastInstanceNotActiveException) {
-            log.debug("Dropped a batch from {}, because one of the members has left", getCallerAddress(), failure);
+            log.debug(
+                    "Dropped a batch from {}, because one of the members is joining or has left",
+                    getCallerAddress(),
+                    failure);
         } else {
             super.logError(failure);
         }

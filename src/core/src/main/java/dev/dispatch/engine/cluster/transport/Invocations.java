@@ -34,9 +34,8 @@ final class Invocations {
     }
 
     private void failHopeless() {
-
         open.forEach((id, invocation) -> {
-            nextCheck.set();
+            nextCheck.set(); // the checks end when no invocation is open
             RuntimeException failure = invocation.findFailure();
             if (failure != null && open.remove(id) != null) {
                 invocation.fail(failure);

@@ -15,7 +15,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of the transport on one partition thread. A run handles all that has arrived, and then sends one {@link Batch} to each member.
+ * The work of the transport on one partition thread. A run handles the queued work, and then sends the results in {@linkplain Batch batches}.
+ * A run ends early when its time is up or its {@link SendBuffer} is full. The next run takes the rest.
  *
  * <p>A run never ends with unsent replays. Hazelcast copies and compares replicas on the same thread, and its messages must not overtake them.
  */

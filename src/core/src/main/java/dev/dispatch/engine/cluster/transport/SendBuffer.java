@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a {@link Lane} has for other members and for local callers, until the lane has no more work. Not thread-safe. */
+/** Collects what a {@link Lane} has for other members and for local callers, until the run of the lane ends. Not thread-safe. */
 final class SendBuffer {
     /** A larger batch saves nothing, and would keep its receiver waiting. */
     private static final int MAX_BYTES = 32 << 10;
@@ -51,7 +51,7 @@ final class SendBuffer {
         }
     }
 
-    /** A response waits for the flush, because the thread that it wakes could take the processor in the middle of a batch. */
+    /** Keeps a response for a local caller until the flush. A caller that wakes earlier would compete with this lane for a processor. */
     void deliverLocally(Frame.Response response) {
         localResponses.add(response);
     }

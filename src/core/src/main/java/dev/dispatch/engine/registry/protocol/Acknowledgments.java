@@ -48,7 +48,7 @@ public final class Acknowledgments {
     }
 
     /** Creates the one object that sends and receives through a member. */
-    public static Acknowledgments of(HazelcastInstance member, UUID process) {
+    public static Acknowledgments register(HazelcastInstance member, UUID process) {
         Transport transport = Transport.of(member);
         Acknowledgments created = new Acknowledgments(process, (caller, all) -> {
             String id = caller.toString();

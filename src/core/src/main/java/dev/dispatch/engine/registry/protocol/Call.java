@@ -162,7 +162,10 @@ public final class Call
         return (EntryProcessor<Integer, Roster, Reply>) (Object) backupCommand;
     }
 
-    /** A call that waits for a save needs no confirmation of its own, because the store will have it. A backup that has missed it has another mark. */
+    /**
+     * A call that waits for a save does not wait for the backups too, because the store keeps the change. If a backup misses the change and later
+     * becomes the owner, its mark differs from the stored mark, so the roster is loaded again.
+     */
     @Override
     public boolean awaitsBackups() {
         return !awaitsSave;
