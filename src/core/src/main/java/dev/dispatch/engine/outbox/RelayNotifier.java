@@ -32,7 +32,7 @@ public final class RelayNotifier {
         this.rosters = rosters;
     }
 
-    /** Best effort: each owner also polls. */
+    /** Wakes the owners of these rosters. Best effort, because each owner also polls. */
     public void wake(Set<RosterId> targets) {
         wakeOwners(targets.stream().map(RosterId::key).toList());
     }
@@ -40,12 +40,12 @@ public final class RelayNotifier {
     private void wakeOwners(Collection<Integer> keys) {
         keys.stream().collect(Collectors.groupingBy(rosters::owner)).forEach((owner, owned) -> {
             if (beginCall(owner, owned)) {
-                var unused = wakeOwner(owned.get(0)).thenRun(() -> wakeOwners(endCall(owner)));
+                call(owner, owned.get(0));
             }
         });
     }
 
-    /** Returns false if a call to this owner is under way. The rosters then wait for its end. */
+    /** Returns false if a call to this owner is under way. The rosters then wait for the next call. */
     private synchronized boolean beginCall(Optional<Member> owner, List<Integer> keys) {
         Set<Integer> next = waiting.putIfAbsent(owner, new HashSet<>());
         if (next != null) {
@@ -59,14 +59,15 @@ public final class RelayNotifier {
         return Objects.requireNonNull(waiting.remove(owner));
     }
 
-    /** The future completes when the next call may follow. */
-    private CompletableFuture<Boolean> wakeOwner(int key) {
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        var unused = rosters.submit(key, new WakeRelay()).thenAccept(wasNeeded -> {
+    /** A call ends when the owner answers that the call was needed, or else after the pause. */
+    private void call(Optional<Member> owner, int key) {
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        var unused = end.completeOnTimeout(false, PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+                .thenRun(() -> wakeOwners(endCall(owner)));
+        var unusedAnswer = rosters.submit(key, new WakeRelay()).thenAccept(wasNeeded -> {
             if (wasNeeded) {
-                done.complete(true);
+                end.complete(true);
             }
         });
-        return done.completeOnTimeout(false, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

@@ -57,6 +57,15 @@ class RelayNotifierTests {
         await().untilAsserted(() -> assertThat(called).containsExactly(0, 2));
     }
 
+    @Test
+    void commitsShareCalls() {
+        for (int commit = 0; commit < 100; commit++) {
+            notifier.wake(Set.of(roster(0)));
+        }
+
+        assertThat(called).hasSizeLessThan(100);
+    }
+
     private static RosterId roster(int key) {
         return new RosterId("sites", key);
     }
