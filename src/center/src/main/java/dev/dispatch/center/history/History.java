@@ -21,8 +21,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The last 15 minutes of every center, the same on every center. Read in the background, once per window and only on demand. Each center adds
- * one sample per window, from its own reports.
+ * The last 15 minutes of every center, the same on every center. Read in the background, once per window and only on demand. Each center has
+ * one sample per window, and updates the sample from its own reports.
  */
 @Component
 @DependsOn("centers") // after a city is claimed, there is a data member to hold the map
@@ -45,6 +45,9 @@ public class History {
 
     /** The first report of the current window. */
     private @Nullable CenterReport first;
+
+    /** The rates of the current window are averages since this time, in epoch milliseconds. */
+    private long averagedSince;
 
     private long lateMillis;
 
@@ -81,24 +84,24 @@ public class History {
         if (first == null
                 || report.at().isBefore(first.at())) { // the clock goes back when a center joins another cluster
             first = report;
+            // The charts add up the rates of all centers, so a center that joins must average over the whole window
+            averagedSince = windowOf(report) * Sample.WINDOW_MILLIS;
             return;
         }
         if (windowOf(report) != windowOf(first)) {
-            add(sample(first, report, report.heroes()));
+            long now = report.at().toEpochMilli();
+            add(sample(first, report, now - averagedSince, (double) report.heroes()));
             first = report;
+            averagedSince = now;
             lateMillis = 0;
         } else if (report.turns() > first.turns()) {
-            // This sample remains if the center ends within the window. Other centers then count its heroes
-            add(sample(first, report, 0));
+            // This unfinished sample keeps the turns in the charts if the center ends within the window
+            add(sample(first, report, Sample.WINDOW_MILLIS, Double.NaN));
         }
     }
 
-    private Sample sample(CenterReport from, CenterReport to, long heroes) {
-        // The charts add up the rates of all centers, so each rate must be an average over the whole window
-        double seconds = Math.max(
-                        Sample.WINDOW_MILLIS,
-                        Duration.between(from.at(), to.at()).toMillis())
-                / 1e3;
+    private Sample sample(CenterReport from, CenterReport to, long millis, double heroes) {
+        double seconds = millis / 1e3;
         double turnsPerSecond = (to.turns() - from.turns()) / seconds;
         double fallsPerSecond = (to.fallen() - from.fallen()) / seconds;
         return new Sample(center.city(), windowOf(from), heroes, turnsPerSecond, fallsPerSecond, lateMillis);
@@ -108,7 +111,7 @@ public class History {
         return Sample.windowAt(report.at().toEpochMilli());
     }
 
-    /** Adds or replaces a sample without blocking. Best effort: a failed write is not retried and leaves a gap in the chart. */
+    /** Adds or replaces a sample without blocking. Best effort: a failed write is not retried. */
     void add(Sample sample) {
         try {
             samples.setAsync(sample.city() + " " + sample.window(), sample).whenComplete((done, failure) -> {

@@ -82,7 +82,7 @@ class HistoryTests extends SharedClusterTest {
     }
 
     @Test
-    void turnsCountInTheWindowsInWhichACenterJoinsAndEnds() {
+    void ratesHoldWhenACenterJoinsReportsLateAndEnds() {
         History history = new History(
                 gotham.hazelcast(), gotham.centers().self(), cluster.clock(), gotham.bean(TaskFailures.class));
         long window = Sample.windowAt(cluster.now()) + 1;
@@ -90,12 +90,17 @@ class HistoryTests extends SharedClusterTest {
 
         history.on(report(start + 8_000, 40, 0, 0, 0));
         history.on(report(start + 10_000, 40, 20, 0, 0));
-        history.on(report(start + 17_000, 39, 90, 1, 5));
-        cluster.pass(Duration.ofSeconds(40));
+        history.on(report(start + 23_000, 40, 150, 0, 0));
+        history.on(report(start + 30_000, 40, 220, 0, 0));
+        history.on(report(start + 37_000, 39, 290, 1, 5));
+        cluster.pass(Duration.ofSeconds(60));
 
         await().untilAsserted(() -> assertThat(history.latest().samples().get("Gotham"))
                 .containsExactly(
-                        new Sample("Gotham", window, 40, 2, 0, 0), new Sample("Gotham", window + 1, 0, 7, 0.1, 5)));
+                        new Sample("Gotham", window, 40, 2, 0, 0),
+                        new Sample("Gotham", window + 1, 40, 10, 0, 0),
+                        new Sample("Gotham", window + 2, 40, 10, 0, 0),
+                        new Sample("Gotham", window + 3, Double.NaN, 7, 0.1, 5)));
     }
 
     private void sampleWindows(int windows) {

@@ -99,7 +99,9 @@ record Chart(String id, String title, TimeAxis axis, String top, String summary,
         for (Sample sample : samples) {
             int place = axis.indexOf(sample);
             double value = metric.value.applyAsDouble(sample);
-            values[place] = Double.isNaN(values[place]) ? value : metric.total.applyAsDouble(values[place], value);
+            if (!Double.isNaN(value)) {
+                values[place] = Double.isNaN(values[place]) ? value : metric.total.applyAsDouble(values[place], value);
+            }
         }
         return values;
     }

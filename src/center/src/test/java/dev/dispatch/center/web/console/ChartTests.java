@@ -65,6 +65,17 @@ class ChartTests {
     }
 
     @Test
+    void centerThatEndsWithinAWindowAddsItsTurnsButNoHeroes() {
+        SortedMap<String, List<Sample>> samples = new TreeMap<>();
+        samples.put("Gotham", List.of(new Sample("Gotham", 1_000, 48, 8, 0, 0)));
+        samples.put("Metropolis", List.of(new Sample("Metropolis", 1_000, Double.NaN, 4, 0, 0)));
+
+        List<Chart> charts = Chart.all(new Timeline(1_000, samples));
+
+        assertThat(charts).extracting(chart -> chart.lines().get(0).now()).startsWith("48", "12");
+    }
+
+    @Test
     void chartsWithoutSamplesHaveNoLines() {
         List<Chart> charts = Chart.all(new Timeline(1_000, new TreeMap<>()));
 
