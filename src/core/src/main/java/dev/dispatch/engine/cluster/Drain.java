@@ -73,16 +73,16 @@ public class Drain implements DisposableBean {
         this.claims = claims;
         this.events = events;
         this.backups = properties.cluster().backups();
-        this.thread = thread("drain", failures);
-        this.promotions = thread("promotion", failures);
+        this.thread = thread("drain-", failures);
+        this.promotions = thread("promotion-", failures);
     }
 
     static ThreadPoolTaskScheduler thread(String name, TaskFailures failures) {
         ThreadPoolTaskScheduler thread = new ThreadPoolTaskScheduler();
-        thread.setThreadNamePrefix(name + "-");
+        thread.setThreadNamePrefix(name);
         thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the gate can call after the stop
         thread.setDaemon(true);
-        thread.setErrorHandler(failures.of(name));
+        thread.setErrorHandler(failures.of("drain"));
         thread.initialize();
         return thread;
     }

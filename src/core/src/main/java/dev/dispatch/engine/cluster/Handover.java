@@ -49,7 +49,7 @@ public class Handover implements DisposableBean {
         this.drain = drain;
         this.announcements = announcements;
         this.settings = properties.cluster();
-        this.thread = Drain.thread("handover", failures);
+        this.thread = Drain.thread("handover-", failures);
     }
 
     /** Begins to drain this instance if enough others stay. The future is done when that is decided. */
