@@ -26,7 +26,7 @@ final class FailoverScenario extends Scenario {
                         new Column("joinLatest", "latest turn during join s", 2)),
                 "Latest turn: maximum lateness of all turns that the remaining centers took after the shutdown, including the"
                         + " heroes that moved; an upper bound where only the histogram bucket is known.",
-                " Backups are checked once a second.",
+                "Backups are checked once a second.",
                 "Times of the new center count from the start of its process, which takes most of them.");
     }
 

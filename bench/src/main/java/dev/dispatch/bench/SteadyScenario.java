@@ -49,7 +49,7 @@ final class SteadyScenario extends Scenario {
                 "Cores and CPU: sum of the three processes. Resident memory and heap: the largest process.",
                 "Heap bytes per hero: growth of all three heaps after full collections, divided by the heroes; for Dispatch"
                         + " this includes one backup of each hero.",
-                "Termination: one call that ends all heroes. The peers have none.",
+                "Termination: one call that ends all heroes, with its retries after a 503. The peers have none.",
                 "Pekko does not replicate turns and, without a journal, loses the state in a crash.",
                 "The scheduled executor replicates each run, at least once: it repeats a run that is in progress when its"
                         + " partition moves.");
@@ -96,7 +96,7 @@ final class SteadyScenario extends Scenario {
     /** Ends all heroes, and returns the seconds that it took. */
     private static double termination(Cluster cluster) {
         long start = System.nanoTime();
-        cluster.http().send(Http.delete(cluster.node(0).uri("/api/heroes?all=true")));
+        cluster.http().sendWithRetries(Http.delete(cluster.node(0).uri("/api/heroes?all=true")));
         return (System.nanoTime() - start) / 1e9;
     }
 

@@ -15,6 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The HTTP client of the benchmark; its connections are kept alive and shared. Thread-safe. */
 public final class Http {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int MAX_ATTEMPTS = 5;
 
     private final JsonMapper json = new JsonMapper();
     private final HttpClient client = HttpClient.newBuilder()
@@ -72,6 +73,17 @@ public final class Http {
      */
     public String send(HttpRequest request) {
         return bodyOf(exchange(request));
+    }
+
+    /** Sends an idempotent request, and repeats it after a 503. With millions of heroes, a center can exceed its own timeout. */
+    public JsonNode sendWithRetries(HttpRequest request) {
+        HttpResponse<String> response = exchange(request);
+        for (int attempt = 1; response.statusCode() == 503 && attempt < MAX_ATTEMPTS; attempt++) {
+            System.err.println(request.uri() + " answered 503; retrying");
+            Wait.sleep(Duration.ofSeconds(1));
+            response = exchange(request);
+        }
+        return json.readTree(bodyOf(response));
     }
 
     private static String bodyOf(HttpResponse<String> response) {
