@@ -79,7 +79,10 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
                         public void onComplete(Map<Member, Object> all) {}
                     });
             if (!answers.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.debug("Not all members have confirmed {} within {} ms; going on", event, timeout.toMillis());
+                log.debug(
+                        Terms.of("Not all instances have confirmed {} within {} ms; going on"),
+                        event,
+                        timeout.toMillis());
             }
         } catch (HazelcastException | IllegalStateException | RejectedExecutionException e) {
             log.debug(Terms.of("Other instances may have missed {}"), event, e);
