@@ -59,8 +59,8 @@ record HeroSample(long total, List<Integer> pages, Map<String, HeroState> heroes
         Map<String, HeroState> heroes = new HashMap<>();
         for (int page : pages) {
             Instant requestedAt = Instant.now();
-            JsonNode response = http.sendWithRetries(
-                    Http.get(node.uri("/api/heroes?sort=name,asc&size=%d&page=%d".formatted(PAGE_SIZE, page))));
+            JsonNode response =
+                    http.json(node.uri("/api/heroes?sort=name,asc&size=%d&page=%d".formatted(PAGE_SIZE, page)));
             response.path("content").forEach(json -> {
                 HeroState hero = HeroState.of(json, requestedAt);
                 heroes.put(hero.name(), hero);

@@ -76,14 +76,14 @@ public final class Http {
     }
 
     /** Sends an idempotent request, and repeats it after a 503. With millions of heroes, a center can exceed its own timeout. */
-    public JsonNode sendWithRetries(HttpRequest request) {
+    public String sendWithRetries(HttpRequest request) {
         HttpResponse<String> response = exchange(request);
         for (int attempt = 1; response.statusCode() == 503 && attempt < MAX_ATTEMPTS; attempt++) {
             System.err.println(request.uri() + " answered 503; retrying");
             Wait.sleep(Duration.ofSeconds(1));
             response = exchange(request);
         }
-        return json.readTree(bodyOf(response));
+        return bodyOf(response);
     }
 
     private static String bodyOf(HttpResponse<String> response) {
