@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.springframework.test.util.TestSocketUtils;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.function.ThrowingFunction;
 import org.springframework.util.function.ThrowingSupplier;
@@ -39,7 +38,7 @@ public final class MysqlServer implements DatabaseServer {
     private Process process;
 
     private MysqlServer(Path program) throws IOException {
-        this(program, List.of(), TestSocketUtils.findAvailableTcpPort());
+        this(program, List.of(), FreePorts.first());
     }
 
     private MysqlServer(Path program, List<String> launcher, int port) throws IOException {

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
-import org.springframework.test.util.TestSocketUtils;
 import org.springframework.util.FileSystemUtils;
 import org.springframework.util.function.ThrowingSupplier;
 
@@ -44,7 +43,7 @@ public final class PostgresqlServer implements DatabaseServer {
     private final List<String> launcher;
 
     private PostgresqlServer() throws IOException {
-        this(List.of(), TestSocketUtils.findAvailableTcpPort(), null);
+        this(List.of(), FreePorts.first(), null);
     }
 
     private PostgresqlServer(List<String> launcher, int port, @Nullable PostgresqlServer primary) throws IOException {
@@ -124,7 +123,7 @@ public final class PostgresqlServer implements DatabaseServer {
 
     /** Starts an asynchronous standby on loopback. */
     public PostgresqlServer standby() throws IOException {
-        return new PostgresqlServer(List.of(), TestSocketUtils.findAvailableTcpPort(), this);
+        return new PostgresqlServer(List.of(), FreePorts.first(), this);
     }
 
     int port() {
@@ -170,7 +169,7 @@ public final class PostgresqlServer implements DatabaseServer {
     public String pool(String url) throws IOException {
         assumeTrue(Files.exists(POOLER), "needs Debian's package pgbouncer");
         String database = url.substring(url.lastIndexOf('/') + 1);
-        int poolerPort = TestSocketUtils.findAvailableTcpPort();
+        int poolerPort = FreePorts.first();
         Path users = Files.writeString(folder.resolve("users"), "\"%s\" \"%s\"\n".formatted(USER, PASSWORD));
         Path settings = Files.writeString(
                 folder.resolve("pooler.ini"), """

@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.springframework.test.util.TestSocketUtils;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A real Prometheus as a process on loopback. It scrapes and evaluates once a second. Tests are skipped if it is not installed. */
@@ -27,7 +26,7 @@ public final class PrometheusServer implements AutoCloseable {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    private final String address = "127.0.0.1:" + TestSocketUtils.findAvailableTcpPort();
+    private final String address = "127.0.0.1:" + FreePorts.first();
     private final Process process;
 
     /**

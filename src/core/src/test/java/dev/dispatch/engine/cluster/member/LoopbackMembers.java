@@ -5,17 +5,13 @@ import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import dev.dispatch.engine.settings.DispatchProperties;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.dispatch.testing.FreePorts;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -24,7 +20,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 
 /** Members on the real loopback network. They find each other on twenty ports that were free, and end with the test. */
 public final class LoopbackMembers implements AfterEachCallback {
-    private final int port = firstFreePort();
+    private final int port = FreePorts.first();
     private final List<HazelcastInstance> started = new CopyOnWriteArrayList<>();
 
     /** The first of the twenty ports. */
@@ -79,22 +75,5 @@ public final class LoopbackMembers implements AfterEachCallback {
     @Override
     public void afterEach(ExtensionContext context) {
         started.forEach(member -> member.getLifecycleService().terminate());
-    }
-
-    /** Below the ports that the system gives to clients. */
-    private static int firstFreePort() {
-        return RandomGenerator.getDefault()
-                .ints(20_000, 30_000)
-                .filter(port -> IntStream.range(port, port + 20).allMatch(LoopbackMembers::isFree))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
     }
 }
