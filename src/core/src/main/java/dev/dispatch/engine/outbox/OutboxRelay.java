@@ -47,6 +47,12 @@ public final class OutboxRelay implements Relay {
 
     private static final long MILLIS_PER_WORKER = SAVE_MILLIS / BUSY_WORKERS;
 
+    /**
+     * How much longer the relay waits for its rosters, for each worker of a page. Giving up too early is expensive: the rows count as waiting, so
+     * a sweep reads and sends them again.
+     */
+    private static final long WAIT_MILLIS_PER_WORKER = 1;
+
     /** What the relay needs of a kind. */
     public interface Kind {
 
@@ -192,7 +198,8 @@ public final class OutboxRelay implements Relay {
         Map<RosterId, long[]> answers = requests.submit(
                 changes.keySet(),
                 id -> new ApplyOutbox(
-                        Objects.requireNonNull(loaded.get(id)), Objects.requireNonNull(changes.get(id)), now));
+                        Objects.requireNonNull(loaded.get(id)), Objects.requireNonNull(changes.get(id)), now),
+                WAIT_MILLIS_PER_WORKER * workers.size());
         changes.forEach((id, some) -> {
             long[] results = answers.get(id); // null if the roster has not answered
             for (int index = 0; index < some.size(); index++) {

@@ -99,7 +99,15 @@ public final class RosterRequests {
     public <R> Map<RosterId, R> submit(
             Collection<RosterId> ids,
             Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command) {
-        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)))
+        return submit(ids, command, 0);
+    }
+
+    /** The same for commands that carry much work. The wait is longer by {@code extraMillis}, so that a busy roster does not count as late. */
+    public <R> Map<RosterId, R> submit(
+            Collection<RosterId> ids,
+            Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command,
+            long extraMillis) {
+        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)), QUIET_MILLIS + extraMillis)
                 .given();
     }
 
@@ -116,6 +124,10 @@ public final class RosterRequests {
 
     /** Sends all requests before it waits for the first answer. Does not wait for a request that is already late. */
     public <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf) {
+        return ask(subjects, requestOf, QUIET_MILLIS);
+    }
+
+    private <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf, long quietMillis) {
         outages.endWait();
         long present = permit.get().since();
         if (present != since) {
@@ -137,7 +149,7 @@ public final class RosterRequests {
                 isIncomplete = true;
             }
         }));
-        await(awaited);
+        await(awaited, quietMillis);
         Answers<K, R> answers = new Answers<>(new LinkedHashMap<>(), new LinkedHashSet<>());
         sent.forEach((subject, pending) -> {
             if (pending.answer().isDone()) {
@@ -168,11 +180,11 @@ public final class RosterRequests {
         return new Pending(send(request).answer(), earlier.firstSentAt(), now + 2 * (now - earlier.firstSentAt()), now);
     }
 
-    private static void await(List<CompletableFuture<?>> answers) {
+    private static void await(List<CompletableFuture<?>> answers, long quietMillis) {
         while (!answers.isEmpty()) {
             try {
                 // Answers mostly arrive in order, so this thread wakes only once
-                answers.get(answers.size() - 1).get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
+                answers.get(answers.size() - 1).get(quietMillis, TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 // The caller looks at each answer
             } catch (InterruptedException e) {

@@ -2,6 +2,7 @@ package dev.dispatch.engine.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -35,7 +36,7 @@ class OutboxRelayTests {
         roster.compare(Mark.NONE, stored, 0);
         RosterRequests requests = mock();
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
-        when(requests.submit(any(), any())).then(call -> {
+        when(requests.submit(any(), any(), anyLong())).then(call -> {
             isWritable = staysWritable;
             Function<RosterId, ApplyOutbox> command = call.getArgument(1);
             return call.<Set<RosterId>>getArgument(0).isEmpty()

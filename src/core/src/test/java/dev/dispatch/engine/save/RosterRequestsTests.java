@@ -43,6 +43,15 @@ class RosterRequestsTests {
     }
 
     @Test
+    void commandWithMuchWorkIsWaitedForLonger() {
+        requests.beginStep();
+
+        assertThat(requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize(), 500))
+                .isEmpty();
+        assertThat(cluster.millis).isEqualTo(600);
+    }
+
+    @Test
     void nextStepGetsTheLateAnswerEvenAfterALongStep() {
         askAt(0);
         cluster.deliverAnswers();

@@ -3,6 +3,7 @@ package dev.dispatch.engine.store;
 import static dev.dispatch.engine.store.OpenStores.SITES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -47,7 +48,7 @@ final class RelayedRoster implements OutboxRelay.Kind {
         this.relay = new OutboxRelay(
                 new OutboxTable(table.database()), Map.of(SITES.kind(), this), () -> Instant.ofEpochMilli(now));
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
-        when(requests.submit(any(), any())).then(call -> {
+        when(requests.submit(any(), any(), anyLong())).then(call -> {
             if (call.<Set<RosterId>>getArgument(0).isEmpty()) {
                 return Map.of();
             }
