@@ -36,6 +36,6 @@ public final class CurrentTurn {
     }
 
     static void exit() {
-        TURN.remove();
+        TURN.set(null); // remove() would cost a weak reference for each turn
     }
 }

@@ -13,7 +13,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 
 /**
  * A serializer for one type, in Hazelcast's Compact format.
@@ -64,22 +63,14 @@ public record CompactType<T>(
         });
     }
 
-    static void writeId(CompactWriter out, String field, UUID id) {
-        out.writeInt64(field + "High", id.getMostSignificantBits());
-        out.writeInt64(field + "Low", id.getLeastSignificantBits());
-    }
-
-    static UUID readId(CompactReader in, String field) {
-        return new UUID(in.readInt64(field + "High"), in.readInt64(field + "Low"));
-    }
-
     /** Writes ids as one array of their bits. */
     static void writeIds(CompactWriter out, String field, UUID[] ids) {
-        out.writeArrayOfInt64(
-                field,
-                Arrays.stream(ids)
-                        .flatMapToLong(id -> LongStream.of(id.getMostSignificantBits(), id.getLeastSignificantBits()))
-                        .toArray());
+        long[] bits = new long[2 * ids.length];
+        for (int i = 0; i < ids.length; i++) {
+            bits[2 * i] = ids[i].getMostSignificantBits();
+            bits[2 * i + 1] = ids[i].getLeastSignificantBits();
+        }
+        out.writeArrayOfInt64(field, bits);
     }
 
     static UUID[] readIds(CompactReader in, String field) {

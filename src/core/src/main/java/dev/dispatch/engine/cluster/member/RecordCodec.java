@@ -28,13 +28,11 @@ import org.springframework.util.ReflectionUtils;
  * newer member, is read as {@code OTHER}, or null if the enum has none; the record then chooses a default.
  */
 public final class RecordCodec<T extends Record> {
-    /** How components of one type are read and written; a field is present if {@code name + suffix} is. */
-    private record Format<V>(@Nullable V absent, String suffix, Reader<V> reader, Writer<V> writer) {
+    /** How components of one type are read and written. */
+    private record Format<V>(@Nullable V absent, Reader<V> reader, Writer<V> writer) {
         @Nullable
         V read(CompactReader in, String name) {
-            return in.getFieldKind(suffix.isEmpty() ? name : name + suffix) != FieldKind.NOT_AVAILABLE
-                    ? reader.read(in, name)
-                    : absent;
+            return in.getFieldKind(name) != FieldKind.NOT_AVAILABLE ? reader.read(in, name) : absent;
         }
     }
 
@@ -72,7 +70,6 @@ public final class RecordCodec<T extends Record> {
                 Duration.ZERO,
                 (in, name) -> Duration.ofMillis(in.readInt64(name)),
                 (out, name, value) -> out.writeInt64(name, value.toMillis()));
-        FORMATS.put(UUID.class, new Format<>(new UUID(0, 0), "High", CompactType::readId, CompactType::writeId));
     }
 
     private final List<Field> fields;
@@ -126,7 +123,7 @@ public final class RecordCodec<T extends Record> {
     }
 
     private static <V> void add(Class<V> type, V absent, Reader<V> reader, Writer<V> writer) {
-        FORMATS.put(type, new Format<>(absent, "", reader, writer));
+        FORMATS.put(type, new Format<>(absent, reader, writer));
     }
 
     private static Field field(RecordComponent component) {
@@ -134,7 +131,19 @@ public final class RecordCodec<T extends Record> {
         var accessor =
                 Objects.requireNonNull(ReflectionUtils.findField(component.getDeclaringRecord(), component.getName()));
         accessor.setAccessible(true);
-        return new Field(component.getName(), accessor, format(component.getGenericType()));
+        String name = component.getName();
+        return component.getType() == UUID.class
+                ? new Field(name + "High", accessor, id(name + "Low"))
+                : new Field(name, accessor, format(component.getGenericType()));
+    }
+
+    /** An id has two fields. The name of the second is built only once, because each exchange has several ids. */
+    private static Format<Object> id(String low) {
+        return new Format<>(
+                new UUID(0, 0), (in, high) -> new UUID(in.readInt64(high), in.readInt64(low)), (out, high, id) -> {
+                    out.writeInt64(high, ((UUID) id).getMostSignificantBits());
+                    out.writeInt64(low, ((UUID) id).getLeastSignificantBits());
+                });
     }
 
     @SuppressWarnings("unchecked") // a format is only used for components of its type
@@ -151,13 +160,12 @@ public final class RecordCodec<T extends Record> {
             Class<?> element = raw.getComponentType();
             return new Format<>(
                     Array.newInstance(element, 0),
-                    "",
                     (in, name) -> in.readArrayOfCompact(name, element),
                     (out, name, value) -> out.writeArrayOfCompact(name, (Object[]) value));
         }
         return raw.isEnum()
                 ? enumeration(raw)
-                : new Format<>(null, "", CompactReader::readCompact, CompactWriter::writeCompact);
+                : new Format<>(null, CompactReader::readCompact, CompactWriter::writeCompact);
     }
 
     private static Format<Object> collection(Function<Object[], Object> of, Class<?> element) {
@@ -165,7 +173,6 @@ public final class RecordCodec<T extends Record> {
         Object[] none = (Object[]) Array.newInstance(element, 0);
         return new Format<>(
                 of.apply(none),
-                "",
                 (in, name) -> of.apply((Object[]) array.read(in, name)),
                 (out, name, value) -> array.writer().write(out, name, ((Collection<?>) value).toArray(none)));
     }
@@ -176,7 +183,6 @@ public final class RecordCodec<T extends Record> {
                 .forEach(constant -> constants.put(((Enum<?>) constant).name(), constant));
         return new Format<>(
                 null,
-                "",
                 (in, name) -> {
                     String constant = in.readString(name);
                     return constant == null ? null : constants.getOrDefault(constant, constants.get("OTHER"));
