@@ -4,7 +4,7 @@ import { announce, refresh } from "./updates.js";
 const MAX_HOLD = 15000;
 const COUNTDOWNS = "#heroes time, time.due";
 
-/** Whether pushes are being dropped. A refresh makes up for them later. */
+/** Whether pushes are being dropped, except for the terminations in them. A refresh makes up for them later. */
 let held = false;
 let pointerMovedAt = 0;
 let viewChanged = false;
@@ -78,8 +78,22 @@ function markGone(content) {
   }
 }
 
+/** What the button of a row does: terminate the hero, or undo a certain termination. A row that is gone has no action. */
+function actionOf(row) {
+  return row.querySelector("button:enabled")?.getAttribute("formaction");
+}
+
+/** Updates held rows in place if their action has changed, because a termination can be undone for a few seconds only. */
+function updateActions(content) {
+  for (const pushed of content.querySelectorAll("tr[id]")) {
+    const row = document.getElementById(pushed.id);
+    if (row && actionOf(row) !== actionOf(pushed)) window.Turbo.morphElements(row, document.importNode(pushed, true));
+  }
+}
+
 function hold(event) {
   event.preventDefault();
+  event.detail.contents.forEach(updateActions);
   held = true;
   showHeld();
 }
@@ -125,7 +139,7 @@ function countDown() {
 
 /** Whether an input keeps its selection, or the text that the user has typed. */
 function keepsInput(input, pushed) {
-  if (input.type === "checkbox") return input.value === pushed.value;
+  if (input.type === "checkbox") return input.value === pushed.value && !input.disabled;
   return input.id === pushed.id && (input.value !== input.defaultValue || input === document.activeElement);
 }
 

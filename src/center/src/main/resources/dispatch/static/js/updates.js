@@ -71,7 +71,8 @@ function receive(subscribed, stream) {
   // the push may have been decompressed after the subscription ended
   if (!section || subscriptions.get(subscribed.topic) !== subscribed) return;
   const streams = new DOMParser().parseFromString(stream, "text/html").querySelectorAll("turbo-stream");
-  const content = streams[0]?.querySelector("template").content;
+  const contents = [...streams].map((each) => each.querySelector("template").content);
+  const [content] = contents;
   const topic = content?.querySelector("[data-topic]")?.dataset.topic ?? subscribed.topic;
   if (topic !== subscribed.topic) {
     // the center answers with the canonical form of this topic
@@ -80,7 +81,7 @@ function receive(subscribed, stream) {
     section.dataset.topic = subscribed.topic = topic;
   }
   const whole = content?.firstElementChild?.id === section.id;
-  const push = new CustomEvent("dispatch:push", { cancelable: true, detail: { id: section.id, content, whole } });
+  const push = new CustomEvent("dispatch:push", { cancelable: true, detail: { id: section.id, content, contents, whole } });
   // Turbo.renderStreamMessage would take the focus back from where the user has moved it by the next frame
   if (document.dispatchEvent(push)) document.documentElement.append(...streams);
   if (section.matches("#centers, #hero")) {
