@@ -1,6 +1,7 @@
 /*
  * Messages about actions. A message with an undo button disappears when the grace period ends. The button gets the focus, or
- * else the content of the page, if the page no longer has the button of the action.
+ * else the content of the page, if the page no longer has the button of the action. A message also disappears when a push makes
+ * it out of date, which is when the selector in its data-until matches.
  */
 import { cityAt } from "./centers.js";
 
@@ -25,6 +26,11 @@ function hide() {
   if (message?.contains(document.activeElement)) document.getElementById("main").focus();
   message?.remove();
 }
+
+document.addEventListener("dispatch:rendered", () => {
+  const until = document.getElementById("message")?.dataset.until;
+  if (until && document.querySelector(until)) hide();
+});
 
 document.addEventListener("turbo:submit-start", (event) => {
   pending.add(event.detail.formSubmission);

@@ -1,6 +1,6 @@
 /*
  * Subscriptions of the page. Each element with a data-topic is a section. Pushes to its topic replace the section or parts of it.
- * Events: dispatch:push before a push is rendered (preventDefault drops the push); dispatch:paused.
+ * Events: dispatch:push before a push is rendered (preventDefault drops the push); dispatch:rendered after it; dispatch:paused.
  */
 import { ask, isServedByOrigin, readLinks, readPage } from "./centers.js";
 import { connect, connection, showStatus } from "./connection.js";
@@ -100,6 +100,7 @@ document.addEventListener("turbo:before-stream-render", (event) => {
   event.detail.render = async (stream) => {
     const topic = stream.querySelector("template")?.content.firstElementChild?.dataset.topic;
     if (!topic || topic === document.getElementById(stream.target)?.dataset.topic) await render(stream);
+    document.dispatchEvent(new CustomEvent("dispatch:rendered"));
   };
 });
 

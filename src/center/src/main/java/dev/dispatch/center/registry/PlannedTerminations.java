@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,10 +49,10 @@ public class PlannedTerminations {
     private final InstantSource clock;
     private final Announcements announcements;
 
-    /** A pending plan; this center may miss what becomes of it. */
+    /** A pending or undone plan; this center may miss what becomes of it. */
     private record Announced(PlannedTermination plan, Instant until) {}
 
-    /** The pending plans of all centers by id. */
+    /** The pending and recently undone plans of all centers by id. */
     private final Map<UUID, Announced> announced = new ConcurrentHashMap<>();
 
     private final Set<UUID> closed = new HashSet<>();
@@ -99,9 +100,20 @@ public class PlannedTerminations {
 
     /** The pending terminations that this center knows of. A local read, eventually consistent. */
     public List<PlannedTermination> planned() {
+        return known().filter(PlannedTermination::isOpen).toList();
+    }
+
+    /** The ids of the terminations that were undone within the last two grace periods. A local read, eventually consistent. */
+    public List<UUID> recentlyUndone() {
+        return known().filter(plan -> plan.state() == State.UNDONE)
+                .map(PlannedTermination::id)
+                .toList();
+    }
+
+    private Stream<PlannedTermination> known() {
         Instant now = clock.instant();
         announced.values().removeIf(each -> !now.isBefore(each.until()));
-        return announced.values().stream().map(Announced::plan).toList();
+        return announced.values().stream().map(Announced::plan);
     }
 
     /** Undoes a termination, and returns whether the workers live on. Otherwise it was too late, and they end. */
@@ -178,7 +190,7 @@ public class PlannedTerminations {
     /** Called for each change of a plan at any center. For display only: some centers may miss a change. */
     @EventListener
     void announced(PlannedTermination plan) {
-        if (plan.isOpen()) {
+        if (plan.state() != State.DONE) {
             announced.put(plan.id(), new Announced(plan, clock.instant().plus(GRACE.multipliedBy(2))));
         } else {
             announced.remove(plan.id());

@@ -36,6 +36,11 @@ public record FlashMessage(
         return PlannedTerminations.GRACE.toSeconds();
     }
 
+    /** A CSS selector that matches as soon as the live page shows that this message is out of date; null if the message stays true. */
+    public @Nullable String until() {
+        return undo == null ? null : "#undone-" + undo;
+    }
+
     public void send(Cookies cookies) {
         String id = undo == null ? "" : undo.toString();
         String value = String.join(":", result.name(), encode(subject), id, encode(typed));

@@ -12,6 +12,8 @@ import dev.dispatch.testing.NeedsBrowser;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** The page while another user plans and undoes terminations, in a real browser. */
@@ -66,6 +68,28 @@ record UndoBrowserTests(@LocalServerPort int port, HeroEnlistment registry, Plan
             browser.awaitNone("#heroes tr.ending");
 
             assertThat(browser.run("return getSelection().toString()")).isEqualTo("Marked");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/?search=Spared", "/heroes/Spared"})
+    void messageAboutATerminationDisappearsWhenAnotherUserUndoesIt(String page) {
+        registry.enlist(new WorkerName("Spared"));
+        try (Browser browser = Browser.open(port)) {
+            // without the timer that hides the message at the end of the grace period
+            browser.show(page).run("""
+                    const { setTimeout } = window;
+                    window.setTimeout = (run, delay) => (delay === %d ? 0 : setTimeout(run, delay));
+                    """.formatted(PlannedTerminations.GRACE.toMillis()));
+            browser.click("button[name=hero]");
+            browser.awaitText("#message", "Terminating Spared in 5 s.");
+
+            String action = String.valueOf(browser.find("#message button").getDomAttribute("formaction"));
+            UUID plan = UUID.fromString(action.replaceAll("/terminations/|/undo", ""));
+            assertThat(terminations.undo(plan)).isTrue();
+
+            browser.awaitNone("#message");
+            assertThat(browser.consoleMessages()).isEmpty();
         }
     }
 

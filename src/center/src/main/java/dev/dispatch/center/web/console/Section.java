@@ -37,6 +37,8 @@ public record Section(
                     from -> Map.of(
                             "centers",
                             CenterCard.all(from),
+                            "undone",
+                            from.terminations().recentlyUndone(),
                             "unsaved",
                             from.store().failure() != null,
                             "alone",
@@ -79,6 +81,8 @@ public record Section(
                 from -> Map.of(
                         "hero",
                         HeroDetails.of(name, from),
+                        "undone",
+                        from.terminations().recentlyUndone(),
                         "centers",
                         from.centers().all()));
     }
