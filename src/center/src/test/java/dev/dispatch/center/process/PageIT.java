@@ -203,6 +203,28 @@ class PageIT {
         }
     }
 
+    @Test
+    void messageAboutAShutdownIsGoneWhenTheCenterRunsAgain() {
+        CenterProcess process = cluster.start("Gotham").get(0);
+        CenterApi center = process.api();
+        try (Browser browser = open(center)) {
+            browser.show("/").run("window.loadedOnce = true");
+            String card = "#center-" + center.idOf("Gotham");
+            browser.click(card + " [id^=shutdown-button]");
+            browser.find(card + " [name=city]").sendKeys("Gotham");
+            browser.click(card + " .danger");
+            assertThat(process.exitStatus()).isIn(0, 143);
+            browser.awaitText("#connection", "No center is reachable; retrying");
+            browser.awaitText("#message", "Gotham is shutting down.");
+
+            cluster.start(Map.of("CITY_NAME", "Gotham", "PORT", portOf(center))).api();
+
+            browser.awaitLive();
+            browser.awaitNone("#message");
+            assertThat(browser.run("return window.loadedOnce")).isEqualTo(true);
+        }
+    }
+
     private static void enlistCrowd(CenterApi center, int size) {
         for (int i = 0; i < size; i++) {
             center.send("POST", "/api/heroes", "{\"name\": \"Crowd %02d\"}".formatted(i));

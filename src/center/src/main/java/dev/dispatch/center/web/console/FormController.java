@@ -105,7 +105,8 @@ record FormController(
         if (last && !city.strip().equals(center.city())) {
             return redirect(new FlashMessage(FormResult.CITY_NOT_CONFIRMED, center.city()));
         }
-        FlashMessage accepted = new FlashMessage(last ? FormResult.LAST_LEAVING : FormResult.LEAVING, center.city());
+        FlashMessage accepted =
+                new FlashMessage(last ? FormResult.LAST_LEAVING : FormResult.LEAVING, center.city(), null, "", id);
         if (center.self()) {
             // first, while this center knows the others
             Object answer = leave(accepted);
