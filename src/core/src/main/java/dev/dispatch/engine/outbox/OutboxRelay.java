@@ -48,10 +48,10 @@ public final class OutboxRelay implements Relay {
     private static final long MILLIS_PER_WORKER = SAVE_MILLIS / BUSY_WORKERS;
 
     /**
-     * How much longer the relay waits for its rosters, for each worker of a page. Giving up too early is expensive: the rows count as waiting, so
+     * How long the relay waits for busy rosters, for each worker of a page. Giving up too early is expensive: the rows count as waiting, so
      * a sweep reads and sends them again.
      */
-    private static final long WAIT_MILLIS_PER_WORKER = 1;
+    private static final long GRACE_MILLIS_PER_WORKER = 1;
 
     /** What the relay needs of a kind. */
     public interface Kind {
@@ -199,7 +199,7 @@ public final class OutboxRelay implements Relay {
                 changes.keySet(),
                 id -> new ApplyOutbox(
                         Objects.requireNonNull(loaded.get(id)), Objects.requireNonNull(changes.get(id)), now),
-                WAIT_MILLIS_PER_WORKER * workers.size());
+                GRACE_MILLIS_PER_WORKER * Math.min(workers.size(), PAGE));
         changes.forEach((id, some) -> {
             long[] results = answers.get(id); // null if the roster has not answered
             for (int index = 0; index < some.size(); index++) {

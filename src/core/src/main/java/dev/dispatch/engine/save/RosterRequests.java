@@ -102,12 +102,15 @@ public final class RosterRequests {
         return submit(ids, command, 0);
     }
 
-    /** The same for commands that carry much work. The wait is longer by {@code extraMillis}, so that a busy roster does not count as late. */
+    /**
+     * The same for commands that carry much work. No roster counts as late within the first {@code graceMillis}, unless an instance is lost
+     * meanwhile.
+     */
     public <R> Map<RosterId, R> submit(
             Collection<RosterId> ids,
             Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command,
-            long extraMillis) {
-        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)), QUIET_MILLIS + extraMillis)
+            long graceMillis) {
+        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)), graceMillis)
                 .given();
     }
 
@@ -124,10 +127,10 @@ public final class RosterRequests {
 
     /** Sends all requests before it waits for the first answer. Does not wait for a request that is already late. */
     public <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf) {
-        return ask(subjects, requestOf, QUIET_MILLIS);
+        return ask(subjects, requestOf, 0);
     }
 
-    private <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf, long quietMillis) {
+    private <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf, long graceMillis) {
         outages.endWait();
         long present = permit.get().since();
         if (present != since) {
@@ -149,7 +152,7 @@ public final class RosterRequests {
                 isIncomplete = true;
             }
         }));
-        await(awaited, quietMillis);
+        await(awaited, graceMillis);
         Answers<K, R> answers = new Answers<>(new LinkedHashMap<>(), new LinkedHashSet<>());
         sent.forEach((subject, pending) -> {
             if (pending.answer().isDone()) {
@@ -180,18 +183,22 @@ public final class RosterRequests {
         return new Pending(send(request).answer(), earlier.firstSentAt(), now + 2 * (now - earlier.firstSentAt()), now);
     }
 
-    private static void await(List<CompletableFuture<?>> answers, long quietMillis) {
+    private void await(List<CompletableFuture<?>> answers, long graceMillis) {
+        long graceEndsAt = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
         while (!answers.isEmpty()) {
             try {
                 // Answers mostly arrive in order, so this thread wakes only once
-                answers.get(answers.size() - 1).get(quietMillis, TimeUnit.MILLISECONDS);
+                answers.get(answers.size() - 1).get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 // The caller looks at each answer
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
             }
-            if (!answers.removeIf(CompletableFuture::isDone)) {
+            // After a loss, turns and calls wait until this thread has compared the rosters
+            boolean hasGrace =
+                    nanoTime.getAsLong() - graceEndsAt < 0 && permit.get().isGrantedSince(since);
+            if (!answers.removeIf(CompletableFuture::isDone) && !hasGrace) {
                 return;
             }
         }

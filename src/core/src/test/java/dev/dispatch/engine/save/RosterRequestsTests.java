@@ -48,7 +48,17 @@ class RosterRequestsTests {
 
         assertThat(requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize(), 500))
                 .isEmpty();
-        assertThat(cluster.millis).isEqualTo(600);
+        assertThat(cluster.millis).isEqualTo(500);
+    }
+
+    @Test
+    void lossOfAnInstanceEndsTheLongerWait() {
+        cluster.duringWait = () -> cluster.permit = Permit.PENDING;
+        requests.beginStep();
+
+        assertThat(requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize(), 500))
+                .isEmpty();
+        assertThat(cluster.millis).isEqualTo(100);
     }
 
     @Test
