@@ -94,6 +94,7 @@ function updateActions(content) {
 function hold(event) {
   event.preventDefault();
   event.detail.contents.forEach(updateActions);
+  countSelected();
   held = true;
   showHeld();
 }
