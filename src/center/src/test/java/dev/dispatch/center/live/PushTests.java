@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.live.TestStompClient.Pushes;
 import dev.dispatch.center.registry.HeroRegistry;
+import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.engine.roster.WorkerName;
@@ -16,6 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 @CenterTest
@@ -62,7 +64,9 @@ class PushTests {
     }
 
     @Test
-    void changesArePushedInParts() throws InterruptedException {
+    void changesArePushedInParts(@Autowired PlannedTerminations terminations) throws InterruptedException {
+        // The end of an undo of an earlier test would be pushed, too
+        await().until(() -> terminations.recentlyUndone().isEmpty());
         registry.enlist(new WorkerName("Row & One"));
         Pushes heroes = client.subscribe("/topic/heroes?search=row%20%26");
         Pushes hero = client.subscribe("/topic/hero?name=Row%20%26%20One");
