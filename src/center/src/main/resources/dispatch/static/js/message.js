@@ -1,7 +1,7 @@
 /*
  * Messages about actions. A message with an undo button disappears when the grace period ends. The button gets the focus, or
- * else the content of the page, if the page no longer has the button of the action. A message also disappears when a push makes
- * it out of date, which is when the selector in its data-until matches.
+ * else the content of the page, if the page no longer has the button of the action. After a push, a message also disappears
+ * if the selector in its data-until matches, because the message is then out of date.
  */
 import { cityAt } from "./centers.js";
 

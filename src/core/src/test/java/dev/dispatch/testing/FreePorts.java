@@ -31,7 +31,7 @@ public final class FreePorts {
         return OF_THIS_JVM.next();
     }
 
-    /** Goes round the block, because the ports of a recent range may be free only while their server starts or restarts. */
+    /** Returns the next free range, round-robin. A recent range can look free while its server restarts, so that range is reused last. */
     synchronized int next() {
         for (int tries = 0; tries < RANGES_PER_BLOCK; tries++) {
             int first = reservation.getLocalPort() + 1 + nextRange * RANGE;

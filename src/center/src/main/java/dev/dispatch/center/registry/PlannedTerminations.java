@@ -49,7 +49,7 @@ public class PlannedTerminations {
     private final InstantSource clock;
     private final Announcements announcements;
 
-    /** A pending or undone plan; this center may miss what becomes of it. */
+    /** A pending or undone plan. It expires, because this center may miss the announcement that a plan is done. */
     private record Announced(PlannedTermination plan, Instant until) {}
 
     /** The pending and recently undone plans of all centers by id. */

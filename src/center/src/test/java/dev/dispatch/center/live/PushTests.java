@@ -65,7 +65,7 @@ class PushTests {
 
     @Test
     void changesArePushedInParts(@Autowired PlannedTerminations terminations) throws InterruptedException {
-        // The end of an undo of an earlier test would be pushed, too
+        // An earlier test may have undone a termination, whose expiry would cause an extra push
         await().until(() -> terminations.recentlyUndone().isEmpty());
         registry.enlist(new WorkerName("Row & One"));
         Pushes heroes = client.subscribe("/topic/heroes?search=row%20%26");

@@ -103,7 +103,7 @@ public final class RosterRequests {
     }
 
     /**
-     * The same for commands that carry much work. No roster counts as late within the first {@code graceMillis}, unless an instance is lost
+     * Submits commands that may take long. No roster counts as late within the first {@code graceMillis}, unless an instance is lost
      * meanwhile.
      */
     public <R> Map<RosterId, R> submit(
@@ -195,7 +195,7 @@ public final class RosterRequests {
                 Thread.currentThread().interrupt();
                 return;
             }
-            // After a loss, turns and calls wait until this thread has compared the rosters
+            // The loss of an instance ends the grace, because turns and calls then need this thread to compare rosters
             boolean hasGrace =
                     nanoTime.getAsLong() - graceEndsAt < 0 && permit.get().isGrantedSince(since);
             if (!answers.removeIf(CompletableFuture::isDone) && !hasGrace) {
