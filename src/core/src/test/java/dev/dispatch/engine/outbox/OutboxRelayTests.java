@@ -3,7 +3,9 @@ package dev.dispatch.engine.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.roster.OutboxReceipt;
@@ -45,15 +47,38 @@ class OutboxRelayTests {
         });
         OutboxRelay.Kind kind = mock();
         when(kind.isWritable()).then(call -> isWritable);
-        NewWorker worker = new NewWorker("Ada", new byte[] {'1'}, Deadline.planned(0, 1));
         List<PendingRow> page = IntStream.rangeClosed(1, 3)
-                .mapToObj(id -> new PendingRow(
-                        ROSTER, new OutboxReceipt("Ada", id, 0), "ENLIST", worker, null, 1, id < 3, false))
+                .mapToObj(id -> row("Ada", id, id < 3))
                 .toList();
 
-        new OutboxRelay((rosters, backoff) -> OutboxPage.of(page), Map.of(ROSTER.kind(), kind), InstantSource.system())
-                .apply(Map.of(ROSTER, stored), requests);
+        relay(page, kind).apply(Map.of(ROSTER, stored), requests);
 
         assertThat(Objects.requireNonNull(roster.checkpoint()).receipts()).hasSize(applied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 30", "900, 500"})
+    void rostersGetMoreTimeForALargerPageUpToALimit(int workers, long graceMillis) {
+        RosterRequests requests = mock();
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        OutboxRelay.Kind kind = mock();
+        when(kind.isWritable()).thenReturn(true);
+        List<PendingRow> page = IntStream.rangeClosed(1, workers)
+                .mapToObj(id -> row("worker-" + id, id, false))
+                .toList();
+
+        relay(page, kind).apply(Map.of(ROSTER, Mark.NONE), requests);
+
+        verify(requests).submit(any(), any(), eq(graceMillis));
+    }
+
+    private static OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {
+        return new OutboxRelay(
+                (rosters, backoff) -> OutboxPage.of(page), Map.of(ROSTER.kind(), kind), InstantSource.system());
+    }
+
+    private static PendingRow row(String name, int id, boolean isFollowed) {
+        NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
+        return new PendingRow(ROSTER, new OutboxReceipt(name, id, 0), "ENLIST", worker, null, 1, isFollowed, false);
     }
 }
