@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The back pressure of the {@linkplain PoolGate gates} on one kind. While turns wait at a gate, the kind begins only a few more turns than have
- * passed. The others stay in their rosters, where they need no thread and can still be paused. While no turn waits, the limit doubles,
- * up to the ceiling of the {@link PoolBackoff}.
+ * passed. The others stay in their rosters, where they need no thread and can still be paused. While no turn waits, a limit that
+ * the kind uses up doubles, up to the ceiling of the {@link PoolBackoff}.
  *
  * <p>The threads of turns call {@link #openTicket}. Only the loop of the kind calls the other methods.
  */
@@ -67,20 +67,32 @@ public final class PoolLimit {
         return limit;
     }
 
-    /** Adapts the limit to the queues at the gates and inside the pools. */
-    public void adjust(long now) {
+    /**
+     * Adapts the limit to the queues at the gates and inside the pools.
+     *
+     * @param openTurns how many turns the kind has fetched or requested, and has not ended yet
+     */
+    public void adjust(int openTurns, long now) {
         if (lanes.isEmpty() || Math.abs(now - adjustedAt) < ADJUST_MILLIS) {
             return;
         }
         adjustedAt = now;
-        int waiting = lanes.stream().mapToInt(PoolGate.Lane::waiting).sum();
+        int waiting = 0;
+        for (PoolGate.Lane lane : lanes) {
+            waiting += lane.waiting();
+        }
         int passed = Math.max(0, running.size() - waiting);
+        int ended = endedSinceAdjustment.getAndSet(0);
         // About as many turns will end before the next adjustment, and their successors should be ready
-        int spare = SPARE_TURNS + endedSinceAdjustment.getAndSet(0);
+        int spare = SPARE_TURNS + ended;
         updateBackoff(passed, now);
-        limit = Math.min(backoff.ceiling(), waiting > 0 ? passed + spare : Math.max(limit, 2 * passed));
+        // Short turns rarely run at this moment, but they use up the limit while they travel to and from their rosters
+        int grown = Math.max(2 * passed, openTurns + ended >= limit ? limit + ended : limit);
+        limit = Math.min(backoff.ceiling(), waiting > 0 ? passed + spare : grown);
 
-        lanes.stream().filter(lane -> lane.waiting() > 0).forEach(lane -> bottleneck = lane.pool());
+        for (PoolGate.Lane lane : lanes) {
+            bottleneck = lane.waiting() > 0 ? lane.pool() : bottleneck;
+        }
         boolean isDelayed = waiting > 0 || backoff.ceiling() < Math.min(maximum, 2 * passed);
         delayedShare += ((isDelayed ? 1 : 0) - delayedShare) / AVERAGED_ADJUSTMENTS;
     }

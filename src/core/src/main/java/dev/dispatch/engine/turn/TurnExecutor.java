@@ -50,11 +50,11 @@ final class TurnExecutor {
     }
 
     /** Starts the queued turns that the limits now allow. Returns the longest pause until the next call, in milliseconds. */
-    long startQueued(long now) {
+    long startQueued(RosterLinks links, long now) {
         if (rate != null) {
             threads.add(rate.release());
         }
-        pools.adjust(now);
+        pools.adjust(links.turnCount(), now);
         // Nothing wakes the loop when a thread goes on with a queued turn, or when a turn reaches a pool
         boolean mustPoll = threads.hasQueued()
                 || (threads.busy() > 0 && pools.limit() < kind.settings().limit());

@@ -129,7 +129,7 @@ final class TurnLoop<S> {
         events.runTasks();
         long now = clock.millis();
         collectResults(now);
-        long pause = executor.startQueued(now);
+        long pause = executor.startQueued(links, now);
         boolean mayFetch = cluster.checkGate() && !hasExchangeJustFailed(now);
         pause = Math.min(pause, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
         hasStepFailed = false;

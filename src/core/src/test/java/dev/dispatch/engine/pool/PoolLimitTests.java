@@ -125,7 +125,7 @@ class PoolLimitTests {
 
     private int limitAfter(PoolLimit kind, int millis) {
         for (int passed = 0; passed < millis; passed += 20) {
-            kind.adjust(now.addAndGet(20));
+            kind.adjust(0, now.addAndGet(20));
         }
         return kind.limit();
     }
@@ -206,6 +206,39 @@ class PoolLimitTests {
 
         assertThat(calls.limit()).isEqualTo(256);
         assertThat(calls.describeBottleneck()).isNull();
+    }
+
+    @Test
+    void shortTurnsDoubleALimitThatTheyUseUp() {
+        PoolLimit kind = kind();
+
+        for (int limit = 8; limit < 256; limit *= 2) {
+            assertThat(kind.limit()).isEqualTo(limit);
+            endShortTurns(kind, limit / 2);
+            kind.adjust(limit / 2, now.addAndGet(20));
+            endShortTurns(kind, limit / 2);
+            kind.adjust(limit, now.addAndGet(20));
+        }
+
+        assertThat(kind.limit()).isEqualTo(256);
+    }
+
+    @Test
+    void occasionalTurnsDoNotRaiseTheLimit() {
+        PoolLimit kind = kind();
+
+        for (int round = 0; round < 100; round++) {
+            endShortTurns(kind, 3);
+            kind.adjust(3, now.addAndGet(20));
+        }
+
+        assertThat(kind.limit()).isEqualTo(8);
+    }
+
+    private static void endShortTurns(PoolLimit kind, int turns) {
+        for (int turn = 0; turn < turns; turn++) {
+            Objects.requireNonNull(kind.openTicket()).close();
+        }
     }
 
     @Test
