@@ -118,8 +118,12 @@ public final class TurnLoopLifecycle<S> {
     public void takeTurns(RosterAccess rosters, TaskScheduler background, Supplier<List<UUID>> processes) {
         loop.takeTurns();
         ScheduleReview<S> review = new ScheduleReview<>(kind, rosters, context.clock());
+        // A review reads all workers. After a join, the turns of the arriving rosters come first
+        Duration delay = processes.get().size() > 1 ? REVIEW_INTERVAL : Duration.ZERO;
         var unused = background.scheduleWithFixedDelay(
-                () -> review.run(client.keys(), client.instances().process(), processes.get()), REVIEW_INTERVAL);
+                () -> review.run(client.keys(), client.instances().process(), processes.get()),
+                background.getClock().instant().plus(delay),
+                REVIEW_INTERVAL);
     }
 
     /** See {@link KindMetrics#lateness}. */

@@ -12,8 +12,11 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.cluster.impl.operations.DemoteDataMemberOp;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
+import com.hazelcast.internal.util.JVMUtil;
+import com.hazelcast.map.impl.JsonMetadataInitializer;
 import com.hazelcast.spi.exception.TargetNotMemberException;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import java.lang.invoke.MethodHandles;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -45,6 +48,7 @@ public final class MemberPromotion {
 
     /** Gives up when the promotion is no longer wanted, such as after a reset between two attempts. */
     public static void promote(HazelcastInstance hazelcast, BooleanSupplier isWanted) {
+        initializeMapClasses();
         Cluster cluster = hazelcast.getCluster();
         RETRY.invoke(() -> {
             if (cluster.getLocalMember().isLiteMember() && isWanted.getAsBoolean()) {
@@ -53,6 +57,19 @@ public final class MemberPromotion {
         });
         // Hazelcast 5.7 does not count a master that promotes itself, which would then write one backup too few
         node(hazelcast).partitionService.updateMemberGroupSize();
+    }
+
+    /**
+     * Hazelcast would initialize these classes in the first migration, while that roster takes no turns and the partition thread serves no
+     * other. They start the JVM's MBean server and a JSON parser, which takes some 200 ms on a busy machine.
+     */
+    private static void initializeMapClasses() {
+        try {
+            MethodHandles.lookup().ensureInitialized(JVMUtil.class);
+            MethodHandles.lookup().ensureInitialized(JsonMetadataInitializer.class);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Moves all data to other members, and makes the local one a lite member. Returns false if the caller must try again. */
