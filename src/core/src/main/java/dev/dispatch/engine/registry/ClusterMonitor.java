@@ -21,11 +21,11 @@ public final class ClusterMonitor {
      * The pause between two polls. Only a poll notices a freeze or a step of the clock; all other changes also send an
      * event.
      */
-    private static final long PAUSE_MILLIS = 500;
+    private static final long PAUSE_MILLIS = 1_000;
 
     /**
-     * The pause counts towards the measured length of a freeze, so it must be much shorter than the failure detection
-     * time.
+     * Without a store, the pause counts towards the measured length of a freeze. So it must be much shorter than the
+     * failure detection time.
      */
     private static final int POLLS_PER_DETECTION = 16;
 
@@ -154,9 +154,11 @@ public final class ClusterMonitor {
             clockOffset = offset;
             changedAt = now;
         }
+        return now - changedAt < FAST_POLLING_MILLIS ? FAST_PAUSE_MILLIS : calmPause();
+    }
+
+    private long calmPause() {
         long detection = client.properties().cluster().failureDetection().toMillis();
-        return now - changedAt < FAST_POLLING_MILLIS
-                ? FAST_PAUSE_MILLIS
-                : Math.min(PAUSE_MILLIS, detection / POLLS_PER_DETECTION);
+        return client.rosters().areStored() ? PAUSE_MILLIS : Math.min(PAUSE_MILLIS, detection / POLLS_PER_DETECTION);
     }
 }
