@@ -29,12 +29,19 @@ public final class DeadlineIndex {
 
     /** Must be called after each change of a deadline. */
     public void update(int slot) {
-        for (int node = (winners.length + slot) / 2; node > 0; node /= 2) {
-            int winner = play(node);
-            if (winner == winners[node] && winner != slot) {
+        int winner = slot;
+        long earliest = deadline(slot);
+        for (int node = winners.length + slot; node > 1; node /= 2) {
+            int rival = winner(node ^ 1); // of the sibling
+            long rivalsDeadline = deadline(rival);
+            if (rivalsDeadline < earliest || (rivalsDeadline == earliest && rival < winner)) {
+                winner = rival;
+                earliest = rivalsDeadline;
+            }
+            if (winner == winners[node / 2] && winner != slot) {
                 return;
             }
-            winners[node] = winner;
+            winners[node / 2] = winner;
         }
     }
 

@@ -153,7 +153,12 @@ final class EntryColumns extends WorkerColumns {
 
     /** The slots of the workers with an attempt. */
     int[] running() {
-        return running.stream().toArray();
+        int[] slots = new int[running.cardinality()];
+        for (int index = 0, slot = -1; index < slots.length; index++) {
+            slot = running.nextSetBit(slot + 1);
+            slots[index] = slot;
+        }
+        return slots;
     }
 
     int runningCount() {

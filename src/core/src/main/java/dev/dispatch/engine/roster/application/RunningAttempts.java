@@ -145,7 +145,9 @@ final class RunningAttempts {
                 lifecycle.abandon(slot, entry); // an answer was lost, or the process has stopped gracefully
             }
         }
-        return running.stream().mapToLong(Long::longValue).toArray();
+        return running.isEmpty()
+                ? new long[0]
+                : running.stream().mapToLong(Long::longValue).toArray();
     }
 
     private static boolean isLost(Attempt attempt, Exchange exchange, Set<Long> running) {
