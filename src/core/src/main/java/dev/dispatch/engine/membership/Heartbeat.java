@@ -3,6 +3,7 @@ package dev.dispatch.engine.membership;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.InstanceTable.ClusterRow;
+import dev.dispatch.engine.store.InstanceTable.Contents;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.MemberList;
@@ -108,10 +109,10 @@ public final class Heartbeat {
     }
 
     private MembershipSnapshot read(long start, Set<UUID> members) {
-        // In this order, because an instance writes its row, then reports, and then is listed
-        Map<String, ClusterRow> clusters = readClusters();
-        Map<UUID, MemberList> reports = table.reports();
-        List<InstanceRow> all = table.instances();
+        Contents stored = readRegistered();
+        Map<String, ClusterRow> clusters = stored.clusters();
+        Map<UUID, MemberList> reports = stored.reports();
+        List<InstanceRow> all = stored.instances();
 
         Map<UUID, InstanceRow> rows = new LinkedHashMap<>();
         all.stream()
@@ -159,18 +160,18 @@ public final class Heartbeat {
     }
 
     /** Reads the rows of all clusters. Creates the row and the secret of this cluster if they are missing. */
-    private Map<String, ClusterRow> readClusters() {
-        Map<String, ClusterRow> clusters = table.clusters();
-        ClusterRow own = clusters.get(self.cluster());
+    private Contents readRegistered() {
+        Contents stored = table.read();
+        ClusterRow own = stored.clusters().get(self.cluster());
         if (own == null || own.secret() == null) {
             table.register(self.cluster(), Objects.requireNonNullElseGet(secret, Heartbeat::newSecret));
-            clusters = table.clusters();
+            stored = table.read();
         }
         if (secret == null) {
             hosts = table.hosts();
-            secret = own(clusters).secret();
+            secret = own(stored.clusters()).secret();
         }
-        return clusters;
+        return stored;
     }
 
     private ClusterRow own(Map<String, ClusterRow> clusters) {

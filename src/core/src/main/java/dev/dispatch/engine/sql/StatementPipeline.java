@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.PreparedStatementCallback;
+import org.springframework.jdbc.core.RowCallbackHandler;
 
 /** Queues statements. PostgreSQL gets them in one round trip, other databases one by one. Not thread-safe. */
 public final class StatementPipeline {
@@ -26,7 +27,7 @@ public final class StatementPipeline {
         }
     }
 
-    private record Queued(String sql, List<?> parameters, LongConsumer result) {}
+    private record Queued(String sql, List<?> parameters, LongConsumer onCount, RowCallbackHandler onRow) {}
 
     private final JdbcTemplate jdbc;
     private final boolean joinsStatements;
@@ -43,7 +44,17 @@ public final class StatementPipeline {
 
     /** By the next {@link #flush}, {@code result} gets the number of changed rows. Of a query, it gets the first column of each row. */
     public void add(String sql, List<?> parameters, LongConsumer result) {
-        queue.add(new Queued(sql, parameters, result));
+        add(new Queued(sql, parameters, result, row -> result.accept(row.getLong(1))));
+    }
+
+    /** By the next {@link #flush}, {@code onRow} gets each row of this query. */
+    public void query(String select, RowCallbackHandler onRow) {
+        add(new Queued(
+                joinsStatements ? PostgresqlStatements.onPrimary(select) : select, List.of(), count -> {}, onRow));
+    }
+
+    private void add(Queued statement) {
+        queue.add(statement);
         if (!joinsStatements) {
             flush();
         }
@@ -67,12 +78,12 @@ public final class StatementPipeline {
             bind(statement, sent);
             if (!joinsStatements && !sql.startsWith("SELECT ")) {
                 // For execute(), the driver of MySQL would first ask the server whether the session may write
-                sent.get(0).result().accept(statement.executeUpdate());
+                sent.get(0).onCount().accept(statement.executeUpdate());
                 return statement;
             }
             for (int index = 0; index < sent.size(); index++) {
                 boolean hasRows = index == 0 ? statement.execute() : statement.getMoreResults();
-                report(statement, hasRows, sent.get(index).result());
+                report(statement, hasRows, sent.get(index));
             }
             return statement;
         });
@@ -92,14 +103,14 @@ public final class StatementPipeline {
         }
     }
 
-    private static void report(PreparedStatement statement, boolean hasRows, LongConsumer result) throws SQLException {
+    private static void report(PreparedStatement statement, boolean hasRows, Queued sent) throws SQLException {
         if (!hasRows) {
-            result.accept(statement.getUpdateCount());
+            sent.onCount().accept(statement.getUpdateCount());
             return;
         }
         try (ResultSet rows = statement.getResultSet()) {
             while (rows.next()) {
-                result.accept(rows.getLong(1));
+                sent.onRow().processRow(rows);
             }
         }
     }

@@ -22,7 +22,7 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
     public StoreJdbcTemplate(Connection connection, UnaryOperator<String> rewrite) throws SQLException {
         Interceptor interceptor = new Interceptor(
                 connection, rewrite, new StatementTimeout(connection), PostgresqlStatements.appliesTo(connection));
-        setDataSource(new SingleConnectionDataSource(interceptor.as(Connection.class), true));
+        setDataSource(new SingleConnectionDataSource(interceptor.as(Connection.class), false));
     }
 
     @Override

@@ -2,10 +2,14 @@ package dev.dispatch.engine.store;
 
 import dev.dispatch.engine.cluster.member.MemberAddresses;
 import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * The rows of the instances, their reported views, and each cluster's member list. Each statement commits by itself, so an instance that is cut off
- * holds no lock. Every method can throw a {@link StoreException}. Not thread-safe.
+ * The rows of the instances, their reported views, and each cluster's member list. No transaction outlasts a round trip, so an instance that is
+ * cut off holds no lock. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 public class InstanceTable {
     /** Well below the time for which others watch a heartbeat before its instance counts as dead. */
@@ -68,6 +72,16 @@ public class InstanceTable {
                     : "%s (%s:%d)".formatted(identity.host(), address.getHostString(), address.getPort());
         }
     }
+
+    /**
+     * The rows of all clusters that share the store.
+     *
+     * @param clusters by name
+     * @param reports the reported views, by process
+     * @param instances the oldest first
+     */
+    public record Contents(
+            Map<String, ClusterRow> clusters, Map<UUID, MemberList> reports, List<InstanceRow> instances) {}
 
     private final WorkerSchema schema;
     private final Database database;
@@ -116,27 +130,47 @@ public class InstanceTable {
         });
     }
 
-    /** The instances of all clusters. */
-    public List<InstanceRow> instances() {
-        return query(jdbc ->
-                jdbc.query("SELECT * FROM dispatch_instances ORDER BY started_at, process", (row, index) -> {
-                    Identity identity = new Identity(
-                            UUID.fromString(row.getString("process")),
-                            row.getString("cluster_name"),
-                            row.getString("kinds")
-                                    .lines()
-                                    .filter(kind -> !kind.isEmpty())
-                                    .collect(Collectors.toSet()),
-                            row.getString("host"),
-                            Objects.requireNonNullElse(row.getString("pid_namespace"), ""),
-                            row.getLong("pid"));
-                    String address = row.getString("address");
-                    return new InstanceRow(
-                            identity,
-                            address == null ? null : new InetSocketAddress(address, row.getInt("port")),
-                            row.getLong("started_at"),
-                            row.getLong("seen_at"));
-                }));
+    /** Reads all three tables, on PostgreSQL in one round trip. */
+    public Contents read() {
+        Contents all = new Contents(new HashMap<>(), new HashMap<>(), new ArrayList<>());
+        return query(jdbc -> {
+            StatementPipeline pipeline = new StatementPipeline(database.dialect(), jdbc);
+            // In this order, because an instance writes its row, then reports, and then is listed
+            pipeline.query(
+                    "SELECT name, epoch, voters, secret FROM dispatch_cluster",
+                    row -> all.clusters()
+                            .put(
+                                    row.getString("name"),
+                                    new ClusterRow(readList(row, "voters"), row.getString("secret"))));
+            pipeline.query(
+                    "SELECT process, epoch, members FROM dispatch_views",
+                    row -> all.reports().put(UUID.fromString(row.getString("process")), readList(row, "members")));
+            pipeline.query(
+                    "SELECT * FROM dispatch_instances ORDER BY started_at, process",
+                    row -> all.instances().add(readInstance(row)));
+            pipeline.flush();
+            return all;
+        });
+    }
+
+    private static MemberList readList(ResultSet row, String column) throws SQLException {
+        return new MemberList(row.getLong("epoch"), parse(row.getString(column)));
+    }
+
+    private static InstanceRow readInstance(ResultSet row) throws SQLException {
+        Identity identity = new Identity(
+                UUID.fromString(row.getString("process")),
+                row.getString("cluster_name"),
+                row.getString("kinds").lines().filter(kind -> !kind.isEmpty()).collect(Collectors.toSet()),
+                row.getString("host"),
+                Objects.requireNonNullElse(row.getString("pid_namespace"), ""),
+                row.getLong("pid"));
+        String address = row.getString("address");
+        return new InstanceRow(
+                identity,
+                address == null ? null : new InetSocketAddress(address, row.getInt("port")),
+                row.getLong("started_at"),
+                row.getLong("seen_at"));
     }
 
     /** Deletes the row of an instance, unless it has a heartbeat after this time. */
@@ -145,28 +179,14 @@ public class InstanceTable {
                 "DELETE FROM dispatch_instances WHERE process = ? AND seen_at <= ?", process.toString(), seenAt));
     }
 
-    /** All clusters by name. Older versions read the list in the column {@code voters}, too, and so wait while this version runs. */
-    public Map<String, ClusterRow> clusters() {
-        Map<String, ClusterRow> clusters = new HashMap<>();
-        var unused =
-                query(jdbc -> jdbc.query("SELECT name, epoch, voters, secret FROM dispatch_cluster", (row, index) -> {
-                    ClusterRow cluster = new ClusterRow(
-                            new MemberList(row.getLong("epoch"), parse(row.getString("voters"))),
-                            row.getString("secret"));
-                    clusters.put(row.getString("name"), cluster);
-                    return cluster;
-                }));
-        return clusters;
-    }
-
     /** Gives a cluster a row and a secret, unless it has them. */
     public void register(String cluster, String secret) {
-        if (!clusters().containsKey(cluster)) {
+        if (!read().clusters().containsKey(cluster)) {
             try {
                 var unused = query(jdbc ->
                         jdbc.update("INSERT INTO dispatch_cluster (name, epoch, voters) VALUES (?, 0, ' ')", cluster));
             } catch (StoreException e) {
-                if (!clusters().containsKey(cluster)) { // else another instance was faster
+                if (!read().clusters().containsKey(cluster)) { // else another instance was faster
                     throw e;
                 }
             }
@@ -175,7 +195,10 @@ public class InstanceTable {
                 "UPDATE dispatch_cluster SET secret = ? WHERE name = ? AND secret IS NULL", secret, cluster));
     }
 
-    /** Replaces the member list of a cluster if it still has this epoch. */
+    /**
+     * Replaces the member list of a cluster if it still has this epoch. Older versions read the list in the column {@code voters}, too, and so
+     * wait while this version runs.
+     */
     public void compareAndSet(String cluster, long epoch, MemberList next) {
         var unused = query(jdbc -> jdbc.update(
                 "UPDATE dispatch_cluster SET epoch = ?, voters = ? WHERE name = ? AND epoch = ?",
@@ -192,17 +215,6 @@ public class InstanceTable {
                 jdbc -> jdbc.update("UPDATE dispatch_views SET epoch = ?, members = ? WHERE process = ?", values) > 0
                         || jdbc.update("INSERT INTO dispatch_views (epoch, members, process) VALUES (?, ?, ?)", values)
                                 > 0);
-    }
-
-    /** The reported views of all clusters, by process. */
-    public Map<UUID, MemberList> reports() {
-        return query(jdbc -> jdbc.query(
-                        "SELECT process, epoch, members FROM dispatch_views",
-                        (row, index) -> Map.entry(
-                                UUID.fromString(row.getString("process")),
-                                new MemberList(row.getLong("epoch"), parse(row.getString("members"))))))
-                .stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     public void deleteReport(UUID process) {

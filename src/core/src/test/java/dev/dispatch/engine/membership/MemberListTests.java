@@ -180,7 +180,7 @@ class MemberListTests {
         together(a);
         cluster.run(100);
         assertThat(a.acts()).isTrue();
-        assertThat(cluster.table.reports()).containsOnlyKeys(a.process);
+        assertThat(cluster.table.read().reports()).containsOnlyKeys(a.process);
     }
 
     @Test

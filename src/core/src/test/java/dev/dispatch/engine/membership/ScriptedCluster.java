@@ -161,7 +161,8 @@ final class ScriptedCluster implements AutoCloseable {
 
     /** The instances on the stored list of the cluster "shop". */
     List<Node> listed() {
-        MemberList list = Objects.requireNonNull(table.clusters().get("shop")).list();
+        MemberList list =
+                Objects.requireNonNull(table.read().clusters().get("shop")).list();
         return nodes.stream().filter(node -> list.contains(node.process)).toList();
     }
 

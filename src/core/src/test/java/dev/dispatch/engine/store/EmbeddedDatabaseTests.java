@@ -47,7 +47,7 @@ class EmbeddedDatabaseTests {
     void startWarnsOnceWithTheRemedy(String url, String remedy, CapturedOutput output) {
         stores.store(stores.pool(url.formatted(folder.resolve("shop"))))
                 .instanceTable()
-                .clusters();
+                .read();
 
         assertThat(output).containsOnlyOnce(remedy);
     }

@@ -35,19 +35,18 @@ public class SimulatedInstanceTable extends InstanceTable {
     }
 
     @Override
-    public List<InstanceRow> instances() {
-        return connection.read(rows -> List.copyOf(rows.instances.values()));
+    public Contents read() {
+        // Three statements, so other instances can write in between
+        return new Contents(
+                connection.read(rows ->
+                        rows.secret == null ? Map.of() : Map.of(CLUSTER, new ClusterRow(rows.list, rows.secret))),
+                connection.read(rows -> new HashMap<>(rows.reports)),
+                connection.read(rows -> List.copyOf(rows.instances.values())));
     }
 
     @Override
     public void delete(UUID process, long seenAt) {
         write(rows -> rows.instances.computeIfPresent(process, (key, row) -> row.seenAt() <= seenAt ? null : row));
-    }
-
-    @Override
-    public Map<String, ClusterRow> clusters() {
-        return connection.read(
-                rows -> rows.secret == null ? Map.of() : Map.of(CLUSTER, new ClusterRow(rows.list, rows.secret)));
     }
 
     @Override
@@ -63,11 +62,6 @@ public class SimulatedInstanceTable extends InstanceTable {
     @Override
     public void report(UUID process, MemberList view) {
         write(rows -> rows.reports.put(process, view));
-    }
-
-    @Override
-    public Map<UUID, MemberList> reports() {
-        return connection.read(rows -> new HashMap<>(rows.reports));
     }
 
     @Override

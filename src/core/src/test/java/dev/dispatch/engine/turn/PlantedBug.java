@@ -239,12 +239,15 @@ enum PlantedBug {
     InstanceTable instanceTable(SimulatedRows.Connection connection, SimulatedInstance instance) {
         return new SimulatedInstanceTable(connection, instance.time::now) {
             @Override
-            public List<InstanceRow> instances() {
-                List<InstanceRow> all = super.instances();
+            public Contents read() {
+                Contents all = super.read();
                 return PlantedBug.this == LIST_DROPS_THE_LIVING
-                        ? all.stream()
-                                .filter(row -> instance.processes.contains(row.process()))
-                                .toList()
+                        ? new Contents(
+                                all.clusters(),
+                                all.reports(),
+                                all.instances().stream()
+                                        .filter(row -> instance.processes.contains(row.process()))
+                                        .toList())
                         : all;
             }
 
