@@ -88,9 +88,13 @@ final class TurnExecutor {
         return queueCapacity() / PARALLEL_EXCHANGES + 1;
     }
 
-    /** The most turns that one exchange may ask for. */
-    int maxBatch() {
-        return Math.max(queueCapacity(), pools.limit()) / PARALLEL_EXCHANGES + 1;
+    /**
+     * The most turns that one exchange may ask for, if this many rosters have due turns. These rosters share the threads. Otherwise a few would
+     * reserve them all, and the others would deliver their results without getting new turns.
+     */
+    int maxBatch(int dueRosters) {
+        return Math.max(queueCapacity() / PARALLEL_EXCHANGES, pools.limit() / Math.max(PARALLEL_EXCHANGES, dueRosters))
+                + 1;
     }
 
     /** With a rate, no turn may wait for a thread, because the queue could become a burst. */

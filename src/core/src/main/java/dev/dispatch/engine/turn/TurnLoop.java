@@ -179,11 +179,12 @@ final class TurnLoop<S> {
         long dueBy = isDraining ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
         boolean takesTurns = isApplicationReady && !isDraining && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
+        int maxBatch = executor.maxBatch(links.countDue(dueBy));
         boolean hasBacklog = false;
         boolean hasTurns = false;
         for (RosterLink link : links.byDeadline()) {
             if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity >= executor.minBatch())) {
-                send(link, requestTurns(link, capacity), now);
+                send(link, requestTurns(link, Math.min(capacity, maxBatch)), now);
                 capacity -= link.requestedTurns();
             }
             hasBacklog |= link.canFetch(dueBy);
@@ -201,7 +202,7 @@ final class TurnLoop<S> {
     }
 
     private Exchange.Request requestTurns(RosterLink link, int capacity) {
-        int limit = Math.min(capacity, Math.min(executor.maxBatch(), link.forecast.turnsToRequest()));
+        int limit = Math.min(capacity, link.forecast.turnsToRequest());
         // Workers that are suspected of crashing instances run one at a time, so that the next crash shows the culprit
         boolean takesSuspect = link.forecast.hasSuspect() && !links.runsSuspect();
         boolean isStoreReachable = committer != null && committer.outage() == null;
