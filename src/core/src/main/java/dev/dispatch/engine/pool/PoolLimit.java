@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The back pressure of the {@linkplain PoolGate gates} on one kind. While turns wait at a gate, the kind begins only a few more turns than have
- * passed. The others stay in their rosters, where they need no thread and can still be paused. While no turn waits, a limit that
- * the kind uses up doubles, up to the ceiling of the {@link PoolBackoff}.
+ * passed. The others stay in their rosters, where they need no thread and can still be paused. If the kind reaches its limit
+ * and no turn waits, the limit doubles, up to the ceiling of the {@link PoolBackoff}.
  *
  * <p>The threads of turns call {@link #openTicket}. Only the loop of the kind calls the other methods.
  */

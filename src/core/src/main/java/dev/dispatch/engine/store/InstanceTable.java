@@ -196,8 +196,8 @@ public class InstanceTable {
     }
 
     /**
-     * Replaces the member list of a cluster if it still has this epoch. Older versions read the list in the column {@code voters}, too, and so
-     * wait while this version runs.
+     * Replaces the member list of a cluster if it still has this epoch. The list is in the column {@code voters}, which older versions
+     * read too. So older instances wait while this version runs.
      */
     public void compareAndSet(String cluster, long epoch, MemberList next) {
         var unused = query(jdbc -> jdbc.update(

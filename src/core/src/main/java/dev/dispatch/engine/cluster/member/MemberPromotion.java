@@ -60,8 +60,8 @@ public final class MemberPromotion {
     }
 
     /**
-     * Hazelcast would initialize these classes in the first migration, while that roster takes no turns and the partition thread serves no
-     * other. They start the JVM's MBean server and a JSON parser, which takes some 200 ms on a busy machine.
+     * Otherwise Hazelcast initializes these classes during the first migration, which delays all rosters of that partition thread. The
+     * initialization is slow, because it starts the JVM's MBean server and a JSON parser.
      */
     private static void initializeMapClasses() {
         try {
