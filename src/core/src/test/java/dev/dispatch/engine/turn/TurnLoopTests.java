@@ -36,6 +36,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Exchange;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.NewWorkers;
+import dev.dispatch.engine.roster.application.RosterNews;
 import dev.dispatch.engine.roster.application.TurnResults;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerEntry.Deadline;
@@ -46,9 +47,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -205,6 +208,31 @@ class TurnLoopTests {
         stepsIn(loop, 5_000);
 
         assertThat(stepsIn(loop, 1_000)).isGreaterThanOrEqualTo(50);
+    }
+
+    @Test
+    void rostersWithABacklogShareTheThreads() {
+        Map<Integer, SweepReport> rosters =
+                IntStream.range(0, 8).boxed().collect(Collectors.toMap(key -> key, key -> new SweepReport(1, 0, true)));
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(rosters));
+        when(client.rosters().own()).thenReturn(rosters.keySet());
+        Exchange.Answer backlog =
+                new Exchange.Answer(List.of(), new long[0], 0, 0, false, false, true, RosterNews.NONE);
+        // Each roster answers once. Its second exchange stays in flight, and so keeps the threads that it has reserved
+        Set<Integer> answered = new HashSet<>();
+        List<Integer> reserved = new ArrayList<>();
+        when(client.rosters().exchange(anyInt(), any(), any())).then(call -> {
+            if (answered.add(call.getArgument(0))) {
+                return CompletableFuture.completedStage(backlog);
+            }
+            Exchange exchange = call.getArgument(1);
+            reserved.add(Objects.requireNonNull(exchange.request()).limit());
+            return new CompletableFuture<>();
+        });
+
+        run(loop, 500);
+
+        assertThat(reserved).hasSize(8).allMatch(turns -> turns > 0);
     }
 
     @Test
