@@ -34,7 +34,7 @@ public final class DeadlineIndex {
         for (int node = winners.length + slot; node > 1; node /= 2) {
             int rival = winner(node ^ 1); // of the sibling
             long rivalsDeadline = deadline(rival);
-            if (rivalsDeadline < earliest || (rivalsDeadline == earliest && rival < winner)) {
+            if (comesFirst(rival, rivalsDeadline, winner, earliest)) {
                 winner = rival;
                 earliest = rivalsDeadline;
             }
@@ -70,8 +70,11 @@ public final class DeadlineIndex {
     private int play(int node) {
         int left = winner(2 * node);
         int right = winner(2 * node + 1);
-        int order = Long.compare(deadline(left), deadline(right));
-        return order == 0 ? Math.min(left, right) : order < 0 ? left : right;
+        return comesFirst(left, deadline(left), right, deadline(right)) ? left : right;
+    }
+
+    private static boolean comesFirst(int slot, long deadline, int other, long othersDeadline) {
+        return deadline < othersDeadline || (deadline == othersDeadline && slot < other);
     }
 
     private int winner(int node) {
