@@ -82,10 +82,11 @@ record BenchContext(
         return sizes.isEmpty() ? defaults : sizes;
     }
 
+    /** The chosen peers that a scenario offers, in the order of the command line. A peer can occur several times. */
     List<String> peers(List<String> offered) {
-        return offered.stream()
-                .filter(peer -> peers.isEmpty() || peers.contains(peer))
-                .toList();
+        return peers.isEmpty()
+                ? offered
+                : peers.stream().filter(offered::contains).toList();
     }
 
     /** Scales a time by the ratio of the window to its default. */
