@@ -20,19 +20,32 @@ class BenchContextTests {
     private final BenchContext context = context(List.of());
 
     private BenchContext context(List<Size> sizes) {
+        return context(sizes, List.of());
+    }
+
+    private BenchContext context(List<Size> sizes, List<String> peers) {
         return new BenchContext(
                 Path.of(""),
                 Path.of(""),
                 new Http(),
                 logged::add,
                 sizes,
-                List.of(),
+                peers,
                 3,
                 Duration.ofSeconds(15),
                 JvmOptions.of(""),
                 JvmOptions.of(""),
                 new WorkerOptions(),
                 1);
+    }
+
+    @Test
+    void peersRunInTheChosenOrderAndCanRepeat() {
+        List<String> offered = List.of("dispatch", "db-scheduler", "dbos");
+        BenchContext alternating = context(List.of(), List.of("dbos", "pekko", "dispatch", "dbos"));
+
+        assertThat(alternating.peers(offered)).containsExactly("dbos", "dispatch", "dbos");
+        assertThat(context.peers(offered)).isEqualTo(offered);
     }
 
     @Test
