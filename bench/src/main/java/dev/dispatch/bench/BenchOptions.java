@@ -42,10 +42,10 @@ final class BenchOptions {
             split = ",",
             paramLabel = "PEER",
             description =
-                    "Systems to measure, in this order; default: all. Alternate two of them if the speed of the machine drifts."
-                            + " In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
+                    "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
                             + " memory (acknowledge=memory), await-store, stored (await-store and acknowledge=stored), tls, db-scheduler, jobrunr, dbos,"
-                            + " restate (needs restate-server on the PATH).")
+                            + " restate (needs restate-server on the PATH). In workers, they run in the given order. Repeat two names alternately"
+                            + " if the speed of the machine drifts.")
     private List<String> peers = new ArrayList<>();
 
     @Mixin
