@@ -44,8 +44,8 @@ final class BenchOptions {
             description =
                     "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
                             + " memory (acknowledge=memory), await-store, stored (await-store and acknowledge=stored), tls, db-scheduler, jobrunr, dbos,"
-                            + " restate (needs restate-server on the PATH). In workers, they run in the given order. Repeat two names alternately"
-                            + " if the speed of the machine drifts.")
+                            + " restate (needs restate-server on the PATH). In workers, the systems run in the given order."
+                            + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos.")
     private List<String> peers = new ArrayList<>();
 
     @Mixin

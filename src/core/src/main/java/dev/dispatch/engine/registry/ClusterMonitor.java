@@ -24,7 +24,7 @@ public final class ClusterMonitor {
     private static final long PAUSE_MILLIS = 1_000;
 
     /**
-     * Without a store, a freeze appears longer by the length of the pause. So the pause must be much shorter than the
+     * Without a store, a freeze can appear up to one pause longer. So the pause must be much shorter than the
      * failure detection time.
      */
     private static final int POLLS_PER_DETECTION = 16;
