@@ -1,5 +1,7 @@
 package dev.dispatch.engine.cluster.member;
 
+import static org.awaitility.Awaitility.await;
+
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.core.HazelcastInstance;
@@ -70,6 +72,18 @@ public final class LoopbackMembers implements AfterEachCallback {
                 HazelcastConfiguration.join(config, () -> new MemberNodeContext(tls, directory), Duration.ZERO);
         started.add(member);
         return member;
+    }
+
+    /**
+     * Waits until each member has the partition table, and no partition migrates. An earlier write can fail, because a
+     * backup without the table drops the change and never confirms it.
+     */
+    public static void awaitPartitionTable(List<HazelcastInstance> cluster) {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> cluster.stream()
+                        .map(HazelcastInstance::getPartitionService)
+                        .allMatch(service -> service.getPartitions().stream().allMatch(each -> each.getOwner() != null)
+                                && service.isClusterSafe()));
     }
 
     @Override

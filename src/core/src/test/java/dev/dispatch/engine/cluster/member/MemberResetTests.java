@@ -98,6 +98,7 @@ class MemberResetTests {
         FakeDirectory rows = new FakeDirectory();
         List<HazelcastInstance> side =
                 Stream.generate(() -> start(config(rows), rows)).limit(3).toList();
+        LoopbackMembers.awaitPartitionTable(side);
         side.get(0).getMap("notes").set("dropped", "");
 
         side.stream().map(member -> rejoin(member, listed)).toList().forEach(CompletableFuture::join);

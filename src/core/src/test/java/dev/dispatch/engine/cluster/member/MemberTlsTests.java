@@ -72,6 +72,7 @@ class MemberTlsTests {
                     members.start(LoopbackMembers.advertising(members.config(settings), first.address()), tls, null);
             HazelcastInstance reader =
                     members.start(LoopbackMembers.advertising(members.config(settings), second.address()), tls, null);
+            LoopbackMembers.awaitPartitionTable(List.of(writer, reader));
 
             writer.getMap("states").set("worker", state);
 

@@ -223,7 +223,7 @@ class TransportTests {
                                 .findFirst(),
                         OptionalInt::isPresent)
                 .orElseThrow();
-        await().atMost(Duration.ofMinutes(1)).until(caller.getPartitionService()::isClusterSafe);
+        LoopbackMembers.awaitPartitionTable(List.of(caller, other));
         return key;
     }
 
