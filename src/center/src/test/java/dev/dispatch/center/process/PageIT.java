@@ -114,10 +114,11 @@ class PageIT {
             String card = "#center-" + server.api().idOf(leaving);
             browser.click(card + " [id^=drain-button]");
             browser.click(card + " .primary");
-            browser.awaitText("#message", "Draining " + leaving);
+            browser.awaitText("#message", "Started to drain " + leaving);
             browser.awaitText(card + ".drained", "0 superheroes");
             browser.awaitText("#takeover", leaving + " was drained.");
             browser.click(card + " [id^=resume]");
+            browser.awaitText("#message", "Resumed " + leaving);
             browser.find(card + ".active");
             CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
             browser.awaitLive();
