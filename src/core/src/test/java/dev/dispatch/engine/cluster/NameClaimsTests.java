@@ -40,7 +40,9 @@ class NameClaimsTests {
     @Test
     void startIsRefusedIfAllOtherCentersAreLostMeanwhile() {
         HazelcastInstance only = factory.newHazelcastInstance(config());
-        HazelcastInstance newcomer = factory.newHazelcastInstance(config().setLiteMember(true));
+        // By default, operations wait two minutes for a member that holds data
+        Config impatient = config().setProperty("hazelcast.invocation.max.retry.count", "3");
+        HazelcastInstance newcomer = factory.newHazelcastInstance(impatient.setLiteMember(true));
         NameClaims claims = claims(whenMapIsAskedFor(newcomer, only::shutdown), "dispatch.city=Gotham");
 
         assertThatThrownBy(() -> claims.claim())
@@ -177,10 +179,7 @@ class NameClaimsTests {
     }
 
     private static Config config() {
-        Config config = new Config()
-                .setProperty("hazelcast.logging.type", "none")
-                // by default, operations wait two minutes for a member that holds data
-                .setProperty("hazelcast.invocation.max.retry.count", "3");
+        Config config = new Config().setProperty("hazelcast.logging.type", "none");
         CompactType.register(config, List.of(recordType("dispatch.claim", Claim.class)));
         return config;
     }

@@ -75,8 +75,8 @@ public final class LoopbackMembers implements AfterEachCallback {
     }
 
     /**
-     * Waits until each member has the partition table, and no partition migrates. An earlier write can fail, because a
-     * backup without the table drops the change and never confirms it.
+     * Waits until each member has the partition table, and no partition migrates. Without this wait, a write can fail,
+     * because a backup that lacks the table drops the change and never confirms it.
      */
     public static void awaitPartitionTable(List<HazelcastInstance> cluster) {
         await().atMost(Duration.ofMinutes(1))

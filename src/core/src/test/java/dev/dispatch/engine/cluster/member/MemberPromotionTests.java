@@ -2,6 +2,7 @@ package dev.dispatch.engine.cluster.member;
 
 import static com.hazelcast.test.SplitBrainTestSupport.blockCommunicationBetween;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
@@ -24,6 +25,7 @@ class MemberPromotionTests {
         HazelcastInstance oldest = factory.newHazelcastInstance(config());
         HazelcastInstance other = factory.newHazelcastInstance(config());
         HazelcastInstance newcomer = factory.newHazelcastInstance(config().setLiteMember(true));
+        await().until(() -> other.getCluster().getMembers().size() == 3);
 
         blockCommunicationBetween(oldest, other);
         blockCommunicationBetween(oldest, newcomer);
