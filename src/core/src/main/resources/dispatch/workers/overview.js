@@ -64,14 +64,14 @@ export function showInstances({ instances, others, store }, refresh) {
     $("meter", row).value = share ?? 0;
     write($(".share span", row), id ? `${Math.round(share * 100)}%` : "–");
 
-    const [verb, doing] = state === "ACTIVE" ? ["Drain", "Draining"] : ["Resume", "Resuming"];
+    const verb = state === "ACTIVE" ? "Drain" : "Resume";
     const button = $("button", row);
     write(button, verb);
     button.ariaLabel = `${verb} ${name}`;
     button.hidden = !id || state === "LEAVING" || (instances.length === 1 && verb === "Drain");
     // The second click of a double click could undo the first
     button.onclick = ({ detail }) => detail > 1 ? undefined : post(`instances/${id}/${verb.toLowerCase()}`, {}).then(
-      () => report(`${doing} ${name}.`, "success"),
+      () => report(`Started to ${verb.toLowerCase()} ${name}.`, "success"),
       (problem) => report(problem.message, "failure"),
     ).finally(refresh);
   });

@@ -118,7 +118,7 @@ class PageIT {
             browser.awaitText(card + ".drained", "0 superheroes");
             browser.awaitText("#takeover", leaving + " was drained.");
             browser.click(card + " [id^=resume]");
-            browser.awaitText("#message", "Resumed " + leaving);
+            browser.awaitText("#message", "Started to resume " + leaving);
             browser.find(card + ".active");
             CenterApi.awaitShares(cluster.apis(List.of(server, leaver, joined)), 300);
             browser.awaitLive();

@@ -79,6 +79,7 @@ class ConsoleBrowserTests {
             browser.awaitText("#store", "No store");
 
             browser.click(second + "[aria-label^=Drain]");
+            browser.awaitText("#outcome", "Started to drain ");
             browser.awaitText(second + ".condition", "Drained");
             browser.awaitText(first + ".share", "100%");
             assertThat(others.self().state()).isEqualTo(Instance.State.DRAINED);
