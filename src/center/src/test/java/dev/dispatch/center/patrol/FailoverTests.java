@@ -27,7 +27,8 @@ class FailoverTests extends SharedClusterTest {
         cluster.patrol(TURN.multipliedBy(2).plusSeconds(1));
         Map<String, WorkerSnapshot> before = gotham.workers();
         Set<String> moving = gotham.namesIn("Metropolis");
-        double rehomed = cluster.rehomed("crash");
+        // Metropolis may have counted takeovers in other tests, and its counter ends with it
+        double rehomed = cluster.rehomed("crash") - cluster.center("Metropolis").rehomed("crash");
         cluster.awaitSafe();
 
         cluster.center("Metropolis").crash();

@@ -83,6 +83,11 @@ public final class TestCenter {
                 .sum();
     }
 
+    /** How many heroes have moved to this center for a reason. */
+    double rehomed(String reason) {
+        return counted("dispatch.heroes.rehomed", "reason", reason);
+    }
+
     /** How often a task in the background has failed at this center. */
     public double failures(String task) {
         return counted("dispatch.task.failures", "task", task);

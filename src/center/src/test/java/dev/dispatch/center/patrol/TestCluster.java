@@ -145,9 +145,7 @@ public final class TestCluster implements BeforeEachCallback, AfterEachCallback 
 
     /** How many workers have moved for a reason. */
     double rehomed(String reason) {
-        return centers().stream()
-                .mapToDouble(center -> center.counted("dispatch.heroes.rehomed", "reason", reason))
-                .sum();
+        return centers().stream().mapToDouble(center -> center.rehomed(reason)).sum();
     }
 
     /** Lets time pass, without a beat. */
