@@ -14,6 +14,7 @@ import com.hazelcast.internal.cluster.impl.operations.FetchMembersViewOp;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.test.Accessors;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ class FastFailoverTests {
         HazelcastInstance master = start(config());
         HazelcastInstance other = start(config());
         Set<Partition> partitions = master.getPartitionService().getPartitions();
-        await().until(() -> partitions.stream().allMatch(partition -> partition.getOwner() != null));
+        LoopbackMembers.awaitPartitionTable(List.of(master, other));
         Accessors.getPartitionService(master).pauseMigration();
 
         other.getLifecycleService().terminate();

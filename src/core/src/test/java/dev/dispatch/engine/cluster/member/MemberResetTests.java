@@ -135,8 +135,7 @@ class MemberResetTests {
         FakeDirectory ours = new FakeDirectory();
         HazelcastInstance member = start(config(ours), ours);
         member.getMap("notes").set("dropped", "");
-        start(config(ours), ours);
-        await().until(member.getPartitionService()::isClusterSafe);
+        LoopbackMembers.awaitPartitionTable(List.of(member, start(config(ours), ours)));
         Accessors.getPartitionService(member).pauseMigration();
         Thread demotion = new Thread(() -> MemberPromotion.demote(member));
         demotion.start();
