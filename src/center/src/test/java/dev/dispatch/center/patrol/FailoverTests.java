@@ -27,7 +27,7 @@ class FailoverTests extends SharedClusterTest {
         cluster.patrol(TURN.multipliedBy(2).plusSeconds(1));
         Map<String, WorkerSnapshot> before = gotham.workers();
         Set<String> moving = gotham.namesIn("Metropolis");
-        // Metropolis may have counted takeovers in other tests, and its counter ends with it
+        // The crash removes the counter of Metropolis, which can include heroes of earlier tests
         double rehomed = cluster.rehomed("crash") - cluster.center("Metropolis").rehomed("crash");
         cluster.awaitSafe();
 

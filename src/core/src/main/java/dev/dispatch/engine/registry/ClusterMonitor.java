@@ -24,8 +24,8 @@ public final class ClusterMonitor {
     private static final long PAUSE_MILLIS = 1_000;
 
     /**
-     * Without a store, a freeze can appear up to one pause longer. So the pause must be much shorter than the
-     * failure detection time.
+     * Without a store, the measured length of a freeze can be too long by up to one pause. So the pause must be much
+     * shorter than the failure detection time.
      */
     private static final int POLLS_PER_DETECTION = 16;
 
