@@ -19,12 +19,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Programs that were written against the released types still compile and link. */
 @ParameterizedClass
-@ValueSource(strings = {"35a3e0a", "732c7881"})
+@ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3"})
 class ReleasedTypesTests {
     private static final List<Class<?>> TYPES = List.of(
             AutoConfigureTestWorkers.class,
+            DeadLetterEvent.class,
             InsufficientMemoryException.class,
+            Kind.class,
+            MailboxFullException.class,
+            MessageFailedException.class,
+            MessageRejectedException.class,
             OnCommit.class,
+            Receiver.class,
+            Recurring.class,
             RegistryUnavailableException.class,
             Schedule.class,
             Status.class,
@@ -32,6 +39,8 @@ class ReleasedTypesTests {
             Turn.class,
             UnreadableStateException.class,
             Worker.class,
+            WorkerGaveUpEvent.class,
+            WorkerMessage.class,
             Workers.class,
             WorkersUnavailableException.class);
     private static final String ABSTRACT = ": abstract ";

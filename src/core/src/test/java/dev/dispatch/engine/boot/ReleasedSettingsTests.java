@@ -2,6 +2,8 @@ package dev.dispatch.engine.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.worker.Recurring;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -13,21 +15,33 @@ import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.Conventions;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.servlet.function.RouterFunction;
 
 /** The settings that a released version offered to applications keep their names and their defaults. */
 class ReleasedSettingsTests {
     private static final String KIND = "dispatch.workers.devices.";
+    private static final String ALL_JOBS = "dispatch.workers.recurring.";
+    private static final String ONE_JOB = "dispatch.recurring.report.";
 
     /** The changelog names each of these. */
     private static final Map<String, String> CHANGED_DEFAULTS = Map.of("dispatch.store.acknowledge", "prefer-stored");
 
+    static class Jobs {
+        @Recurring(name = "report", every = "24h")
+        void report() {}
+    }
+
     private final WebApplicationContextRunner application =
-            new WebApplicationContextRunner().withUserConfiguration(UnstartedApplication.class);
+            new WebApplicationContextRunner().withUserConfiguration(UnstartedApplication.class, Jobs.class);
 
     @ParameterizedTest
     @CsvFileSource(
-            resources = {"/released/35a3e0a/settings.txt", "/released/732c7881/settings.txt"},
+            resources = {
+                "/released/35a3e0a/settings.txt",
+                "/released/732c7881/settings.txt",
+                "/released/5596eab3/settings.txt"
+            },
             delimiter = '|',
             numLinesToSkip = 1)
     void releasedSettingKeepsNameAndDefault(String name, @Nullable String byDefault, String other) {
@@ -50,17 +64,54 @@ class ReleasedSettingsTests {
     }
 
     private static void assertValue(ApplicationContext context, String name, @Nullable String expected) {
-        if (name.equals("dispatch.web.enabled")) {
-            assertThat(context.getBeanNamesForType(RouterFunction.class).length > 0)
-                    .hasToString(expected);
-            return;
+        switch (name) {
+            case "dispatch.enabled" ->
+                assertThat(hasBean(context, WorkerEngine.class)).hasToString(expected);
+            case "dispatch.web.enabled" ->
+                assertThat(hasBean(context, RouterFunction.class)).hasToString(expected);
+            case "dispatch.web.path" -> assertThat(webSetting(context, "path")).isEqualTo(expected);
+            case "dispatch.web.trace-url" ->
+                assertThat(webSetting(context, "traceUrl")).isEqualTo(expected);
+            case "dispatch.web.role", "dispatch.web.local" ->
+                assertField(
+                        Objects.requireNonNull(webSetting(context, "access")),
+                        name.replace("dispatch.web.", ""),
+                        expected);
+            case "dispatch.recurring-kind" -> assertThat(jobs(context).name()).isEqualTo(expected);
+            default -> assertBoundValue(context, name, expected);
         }
-        DirectFieldAccessor settings = new DirectFieldAccessor(
-                name.startsWith(KIND)
-                        ? UnstartedApplication.settings(context, "devices")
-                        : UnstartedApplication.properties(context));
-        String field =
-                Conventions.attributeNameToPropertyName(name.replace(KIND, "").replace("dispatch.", ""));
+    }
+
+    private static void assertBoundValue(ApplicationContext context, String name, @Nullable String expected) {
+        if (name.startsWith(KIND)) {
+            assertField(UnstartedApplication.settings(context, "devices"), name.replace(KIND, ""), expected);
+        } else if (name.startsWith(ALL_JOBS) || name.startsWith(ONE_JOB)) {
+            assertField(jobs(context).settingsOf("report"), name.substring(name.lastIndexOf('.') + 1), expected);
+        } else {
+            assertField(UnstartedApplication.properties(context), name.replace("dispatch.", ""), expected);
+        }
+    }
+
+    private static boolean hasBean(ApplicationContext context, Class<?> type) {
+        return context.getBeanNamesForType(type).length > 0;
+    }
+
+    /** Calls the method that reads a setting of the console, because no bean exposes these settings. */
+    private static @Nullable Object webSetting(ApplicationContext context, String method) {
+        return ReflectionTestUtils.invokeMethod(WorkersWebConfiguration.class, method, context.getEnvironment());
+    }
+
+    private static WorkerKind<?> jobs(ApplicationContext context) {
+        return context.getBean(WorkerEngine.class).kinds().values().stream()
+                .filter(client -> client.kind().isRecurring())
+                .findAny()
+                .orElseThrow()
+                .kind();
+    }
+
+    private static void assertField(Object bound, String name, @Nullable String expected) {
+        DirectFieldAccessor settings = new DirectFieldAccessor(bound);
+        String field = Conventions.attributeNameToPropertyName(name);
         assertThat(settings.getPropertyValue(field))
                 .isEqualTo(ApplicationConversionService.getSharedInstance()
                         .convert(expected, Objects.requireNonNull(settings.getPropertyTypeDescriptor(field))));

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.engine.boot.Wallets.Deposit;
+import dev.dispatch.engine.boot.Wallets.Wallet;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.HttpMethod;
 import org.springframework.http.MediaType;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.test.web.servlet.setup.MockMvcBuilders;
@@ -37,18 +41,22 @@ import tools.jackson.databind.json.JsonMapper;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReleasedWorkersApiTests {
     /** The oldest comes last, because its requests terminate the workers. */
-    private static final List<String> VERSIONS = List.of("732c7881", "35a3e0a");
+    private static final List<String> VERSIONS = List.of("5596eab3", "732c7881", "35a3e0a");
 
+    private final Path store;
     private final ConfigurableApplicationContext application;
     private final MockMvcTester mvc;
 
     ReleasedWorkersApiTests(@TempDir Path folder) {
+        store = folder.resolve("workers.db");
         application = DeviceApplication.start(
+                Wallets.ARGUMENT,
                 "--dispatch.web.local=true",
                 "--dispatch.store.type=sqlite",
-                "--dispatch.store.file=" + folder.resolve("workers.db"),
+                "--dispatch.store.file=" + store,
                 "--dispatch.workers.devices.retry-after=1h",
-                "--dispatch.workers.reports.timeout=1h");
+                "--dispatch.workers.reports.timeout=1h",
+                "--dispatch.workers.wallets.timeout=1h");
         mvc = MockMvcTester.create(MockMvcBuilders.webAppContextSetup((WebApplicationContext) application)
                 .build());
     }
@@ -56,6 +64,7 @@ class ReleasedWorkersApiTests {
     @AfterAll
     void stop() {
         application.getBean(DeviceApplication.class).printed.complete(true);
+        application.getBean(Wallets.class).slow.release();
         application.close();
     }
 
@@ -70,6 +79,38 @@ class ReleasedWorkersApiTests {
             assertThat(answer("GET /dispatch/api/workers/devices/Failing")).contains(".lastFailure: object");
             assertThat(answer("GET /dispatch/api/workers/reports/Running")).contains(".runningSince: string");
         });
+    }
+
+    @BeforeAll
+    void sendMessages() {
+        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        wallets.call("Waiting", new Deposit("first", 1));
+        wallets.send("Waiting", new Deposit("flaky", 2));
+        wallets.send("Waiting", new Deposit("last", 3));
+        wallets.send("Receiving", new Deposit("slow", 4));
+        // The waiting message of a terminated worker becomes a dead letter
+        wallets.enlist("Ended", Wallet.EMPTY);
+        wallets.pause("Ended");
+        wallets.send("Ended", new Deposit("late", 5));
+        wallets.terminate("Ended");
+        await().untilAsserted(() -> {
+            assertThat(answer("GET /dispatch/api/kinds/wallets/messages?name=Waiting"))
+                    .contains(".content[].reason: string");
+            assertThat(answer("GET /dispatch/api/kinds/wallets/dead-letters")).contains(".content[]: object");
+            assertThat(answer("GET /dispatch/api/workers/wallets/Ended?ended=true"))
+                    .contains(".ended: object");
+            assertThat(answer("GET /dispatch/api/workers/wallets/Receiving")).contains(".receiving: string");
+            assertThat(answer("GET /dispatch/api/workers/recurring/audit")).contains(".lastFailure: object");
+        });
+    }
+
+    /** The row stays in the outbox, because no instance has its kind. */
+    @BeforeAll
+    void fillOutbox() {
+        new JdbcTemplate(new DriverManagerDataSource("jdbc:sqlite:" + store)).update("""
+                INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, next_turn_at, schedule)
+                VALUES ('orders', 0, 'Ada', 'RUN', 0, 0, 0)
+                """);
     }
 
     /** Each paragraph of the file is a request, followed by what its answer must have. */
