@@ -12,10 +12,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program that was compiled against a released starter runs on today's, and continues with what it stored. */
 class ReleasedProgramIT {
+    /** A release that cannot share a cluster with today's version. */
     static final String RELEASE = "732c7881";
-    private static final Path SOURCES = Path.of("src/starter/src/test/resources/released", RELEASE);
-    private static final String OPEN = "The shop is open";
-    private static final String TESTED = "Tested [at=1, cron=3, every=3, fail=0, later=2, never=0, once=1]";
+
+    /** {@code lastLine} is what the program prints when its work is done. */
+    private record Release(String commit, String mainClass, String lastLine) {}
+
+    private static final Release SHOP = new Release(RELEASE, "com.example.shop.Shop", "The shop is open");
+    private static final Release BANK = new Release("5596eab3", "com.example.bank.Bank", "The bank is open");
+    private static final Path SOURCES = Path.of("src/starter/src/test/resources/released");
     private static final int SIGTERM_STATUS = 143;
 
     private final Path folder;
@@ -26,39 +31,78 @@ class ReleasedProgramIT {
     }
 
     @Test
-    void programStillCompiles() throws IOException {
-        Builds.compile(SOURCES, Builds.classPath(folder, Host.JAR), folder);
+    void programOf732c7881StillCompiles() throws IOException {
+        compile(SHOP, Host.JAR);
     }
 
     @Test
-    void compiledProgramContinuesAfterAFullStop() throws Exception {
-        String database = PostgresqlServer.shared().createDatabase();
-        Path released = Builds.starter(RELEASE, folder);
-        Builds.compile(SOURCES, Builds.classPath(folder, released), folder);
+    void programOf5596eab3StillCompiles() throws IOException {
+        compile(BANK, Host.JAR);
+    }
 
-        try (Program before = start(released, database)) {
-            before.awaitOutput(OPEN);
-            assertThat(start(Host.JAR, database).awaitExit(1))
+    @Test
+    void compiledProgramOf732c7881ContinuesAfterAFullStop() throws Exception {
+        String database = PostgresqlServer.shared().createDatabase();
+        Path released = Builds.starter(SHOP.commit(), folder);
+        compile(SHOP, released);
+        String tested = "Tested [at=1, cron=3, every=3, fail=0, later=2, never=0, once=1]";
+
+        try (Program before = start(SHOP, released, database)) {
+            before.awaitOutput(SHOP.lastLine());
+            assertThat(start(SHOP, Host.JAR, database).awaitExit(1))
                     .as("today's version beside the released one")
                     .contains("stop all")
                     .doesNotContain("Enlisted");
             assertThat(stop(before))
-                    .contains(TESTED, "Enlisted 3", "[Ada 1 3.00 paused, Bob 1 1.50 asleep, Cy 1 1.50 scheduled]");
+                    .contains(tested, "Enlisted 3", "[Ada 1 3.00 paused, Bob 1 1.50 asleep, Cy 1 1.50 scheduled]");
         }
-        try (Program after = start(Host.JAR, database)) {
-            after.awaitOutput(OPEN);
-            assertThat(stop(after))
-                    .contains(TESTED, "Enlisted 0", "[Ada 2 6.00 paused, Bob 1 1.50 asleep, Cy 1 1.50 scheduled]");
+        assertThat(run(SHOP, Host.JAR, database))
+                .contains(tested, "Enlisted 0", "[Ada 2 6.00 paused, Bob 1 1.50 asleep, Cy 1 1.50 scheduled]");
+    }
+
+    @Test
+    void compiledProgramOf5596eab3ContinuesAfterAFullStop() throws Exception {
+        String database = PostgresqlServer.shared().createDatabase();
+        Path released = Builds.starter(BANK.commit(), folder);
+        compile(BANK, released);
+        List<String> atEachStart = List.of(
+                "Tested [Ada=400, Bob=20] with 1 dead letter at 2027-01-01T00:00:01Z",
+                "Rejected: Too low",
+                "The mailbox of Cy is full",
+                "Events [accounts/Ada rejected Withdrawal, transfers/Stuck gave up after 2]",
+                "Jobs [bank.audit, interest]");
+
+        String before = run(BANK, released, database);
+        assertThat(before).contains(atEachStart).contains("Accounts [Ada=400, Bob=23, Cy=0, Dee=1]");
+        String nextInterest = before.lines()
+                .filter(line -> line.startsWith("Next interest at "))
+                .findAny()
+                .orElseThrow();
+
+        assertThat(run(BANK, Host.JAR, database))
+                .contains(atEachStart)
+                .contains("Accounts [Ada=300, Bob=46, Cy=5, Dee=1]", nextInterest);
+    }
+
+    private void compile(Release release, Path starter) throws IOException {
+        Builds.compile(SOURCES.resolve(release.commit()), Builds.classPath(folder, starter), folder);
+    }
+
+    /** Lets the program do its work, stops it gracefully, and returns its output. */
+    private String run(Release release, Path starter, String database) throws IOException, InterruptedException {
+        try (Program program = start(release, starter, database)) {
+            program.awaitOutput(release.lastLine());
+            return stop(program);
         }
     }
 
-    private Program start(Path starter, String database) throws IOException {
+    private Program start(Release release, Path starter, String database) throws IOException {
         return Program.java(
                 folder,
                 List.of(
                         "-cp",
                         Builds.classPath(folder, starter),
-                        "com.example.shop.Shop",
+                        release.mainClass(),
                         "--server.address=127.0.0.1",
                         "--server.port=0",
                         "--spring.datasource.url=" + database,
