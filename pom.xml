@@ -73,13 +73,16 @@
         <skipITs>${skipTests}</skipITs>
         <!-- Users who only install Dispatch need no formatter -->
         <spotless.check.skip>${maven.test.skip}</spotless.check.skip>
+        <!-- The suites that the phase test runs, and those that verify adds; see the class Suite -->
+        <test.suites>QUICK</test.suites>
+        <verify.suites>SLOW,NIGHTLY</verify.suites>
         <!-- JVMs that run tests at the same time, because most tests wait for something -->
         <forkCount>2</forkCount>
         <!-- For JVMs that end before the optimizing compiler pays: without it, a build and its tests need half of the processor time.
              .mvn/jvm.config has them, too -->
         <short.jvm-flags>-XX:TieredStopAtLevel=1</short.jvm-flags>
         <!-- Surefire and Failsafe use these; EnableDynamicAgentLoading is for Mockito, which Spring's tests load as an agent -->
-        <argLine>${hazelcast.jvm-flags} ${unsafe.jvm-flags} ${short.jvm-flags} -XX:+EnableDynamicAgentLoading</argLine>
+        <argLine>${hazelcast.jvm-flags} ${unsafe.jvm-flags} ${short.jvm-flags} -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -XX:+EnableDynamicAgentLoading</argLine>
     </properties>
 
     <build>
@@ -91,13 +94,35 @@
                     <artifactId>maven-surefire-plugin</artifactId>
                     <configuration>
                         <workingDirectory>${dispatch.root}</workingDirectory>
+                        <systemPropertyVariables>
+                            <suites>${test.suites}</suites>
+                        </systemPropertyVariables>
                     </configuration>
+                    <executions>
+                        <execution>
+                            <!-- In JVMs of their own, so that a quick test fails if it needs a server -->
+                            <id>slow</id>
+                            <phase>integration-test</phase>
+                            <goals>
+                                <goal>test</goal>
+                            </goals>
+                            <configuration>
+                                <reportsDirectory>${project.build.directory}/slow-reports</reportsDirectory>
+                                <systemPropertyVariables>
+                                    <suites>${verify.suites}</suites>
+                                </systemPropertyVariables>
+                            </configuration>
+                        </execution>
+                    </executions>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-failsafe-plugin</artifactId>
                     <configuration>
                         <workingDirectory>${dispatch.root}</workingDirectory>
+                        <systemPropertyVariables>
+                            <suites>${verify.suites}</suites>
+                        </systemPropertyVariables>
                     </configuration>
                 </plugin>
             </plugins>
@@ -110,22 +135,8 @@
                     <compilerArgs>
                         <arg>-Xlint:all,-processing,-serial</arg>
                         <arg>-Werror</arg>
-                        <arg>-XDcompilePolicy=simple</arg>
-                        <arg>--should-stop=ifError=FLOW</arg>
-                        <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                        <arg>-Xplugin:ErrorProne -Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                     </compilerArgs>
                     <annotationProcessorPaths>
-                        <path>
-                            <groupId>com.google.errorprone</groupId>
-                            <artifactId>error_prone_core</artifactId>
-                            <version>${error-prone.version}</version>
-                        </path>
-                        <path>
-                            <groupId>com.uber.nullaway</groupId>
-                            <artifactId>nullaway</artifactId>
-                            <version>${nullaway.version}</version>
-                        </path>
                         <path>
                             <groupId>org.springframework.boot</groupId>
                             <artifactId>spring-boot-configuration-processor</artifactId>
@@ -174,7 +185,7 @@
                 </configuration>
                 <executions>
                     <execution>
-                        <!-- After the unit tests and before the slow ones -->
+                        <!-- After the quick tests and before the slow ones -->
                         <phase>pre-integration-test</phase>
                         <goals>
                             <goal>check</goal>
@@ -186,6 +197,50 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- Error Prone and NullAway take most of the time of the compiler, so only some builds ask for them -->
+            <id>lint</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <compilerArgs combine.children="append">
+                                <arg>-XDcompilePolicy=simple</arg>
+                                <arg>--should-stop=ifError=FLOW</arg>
+                                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                                <arg>-Xplugin:ErrorProne -Xep:EnumOrdinal:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                            </compilerArgs>
+                            <annotationProcessorPaths combine.children="append">
+                                <path>
+                                    <groupId>com.google.errorprone</groupId>
+                                    <artifactId>error_prone_core</artifactId>
+                                    <version>${error-prone.version}</version>
+                                </path>
+                                <path>
+                                    <groupId>com.uber.nullaway</groupId>
+                                    <artifactId>nullaway</artifactId>
+                                    <version>${nullaway.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- A test that is named with -Dtest runs in the phase test, whatever its suite -->
+            <id>named-test</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <properties>
+                <test.suites>QUICK,SLOW,NIGHTLY</test.suites>
+            </properties>
+        </profile>
         <profile>
             <!-- ./mvnw -Dmaven.test.skip=true -Drelease.folder=/some/folder deploy -->
             <id>release</id>

@@ -20,7 +20,7 @@ die() {
 # usage SCRIPT [ARGUMENT]: prints the comment at the top of that script if the argument asks for help, and refuses any other one
 usage() {
   case ${2-} in
-    '') return ;;
+    '') return 0 ;;
     -h | --help) sed -n '2,/^$/s/^# \{0,1\}//p' "$1" ;;
     *) die "unknown argument $2; see $1 --help" ;;
   esac

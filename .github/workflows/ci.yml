@@ -4,6 +4,12 @@ on:
   push:
     branches: [main]
   pull_request:
+  # The nightly workflow runs its script on the same kind of machine
+  workflow_call:
+    inputs:
+      script:
+        type: string
+        required: true
 
 permissions:
   contents: read
@@ -16,7 +22,7 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
-    # .ci/run needs root on Debian. It starts its own Docker engine, whose data cannot be on an overlay file system.
+    # The scripts need root on Debian. .ci/nightly starts its own Docker engine, whose data cannot be on an overlay file system.
     container:
       image: debian:bookworm
       options: --privileged
@@ -40,12 +46,12 @@ jobs:
             17
           cache: maven
       - run: mkdir -p /usr/lib/jvm && cp -a "$JAVA_HOME_25_X64" /usr/lib/jvm/temurin-25
-      # .ci/run installs geckodriver and MySQL by it
+      # .ci/install installs geckodriver and MySQL with micromamba
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: .ci/run
+      - run: ${{ inputs.script || '.ci/run' }}
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -1,6 +1,6 @@
 name: Nightly
 
-# Searches longer than the tests of each change, and with new random schedules
+# The checks that take too long for each change, and long searches with new random schedules
 on:
   schedule:
     - cron: "23 2 * * *"
@@ -10,6 +10,11 @@ permissions:
   contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+    with:
+      script: .ci/nightly
+
   simulate:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

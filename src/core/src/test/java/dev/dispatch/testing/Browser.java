@@ -107,6 +107,7 @@ public class Browser implements AutoCloseable {
     }
 
     private static RemoteWebDriver firefox() {
+        Suite.NIGHTLY.requireFor("Firefox");
         assumeThat(onPath("geckodriver")).as("Needs geckodriver on the PATH").isPresent();
         return new FirefoxDriver(
                 new GeckoDriverService.Builder()

@@ -13,6 +13,7 @@ public final class Mount {
     private Mount() {}
 
     public static void run(Object... command) throws IOException, InterruptedException {
+        Suite.SLOW.requireFor("mount");
         assumeTrue(exitStatus(command) == 0, "needs the right to mount");
     }
 

@@ -60,11 +60,13 @@ public final class MysqlServer implements DatabaseServer {
 
     /** The MySQL of this JVM. Tests are skipped if it is not installed. */
     public static MysqlServer mysql() {
+        Suite.SLOW.requireFor("MySQL");
         return shared(MYSQL, "needs conda-forge's package mysql-server in /usr/local/lib/mysql");
     }
 
     /** The MariaDB of this JVM. Tests are skipped if it is not installed. */
     public static MysqlServer mariadb() {
+        Suite.NIGHTLY.requireFor("MariaDB");
         return shared(MARIADB, "needs Debian's packages mariadb-server-core and mariadb-client-core");
     }
 

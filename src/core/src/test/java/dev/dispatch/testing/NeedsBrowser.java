@@ -12,4 +12,5 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @EnabledIf(
         value = "dev.dispatch.testing.Browser#isInstalled",
         disabledReason = "Needs Chromium and chromedriver on the PATH: apt-get install chromium chromium-driver")
+@Slow
 public @interface NeedsBrowser {}

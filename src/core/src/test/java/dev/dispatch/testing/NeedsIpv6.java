@@ -13,6 +13,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIf(value = "dev.dispatch.testing.NeedsIpv6$Condition#holds", disabledReason = "Needs the address ::1")
+@Slow
 public @interface NeedsIpv6 {
 
     /** Looks for the address at the interfaces of the machine. */

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 @EnabledIf(
         value = "dev.dispatch.testing.NeedsNetworks$Condition#holds",
         disabledReason = "Needs ip, iptables and the right to create networks")
+@Slow
 public @interface NeedsNetworks {
 
     /** Tries both programs in a namespace that ends with them. */

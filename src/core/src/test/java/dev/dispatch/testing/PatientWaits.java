@@ -19,6 +19,8 @@ public final class PatientWaits implements BeforeAllCallback {
     @Override
     public void beforeAll(ExtensionContext context) {
         Awaitility.setDefaultTimeout(LIMIT);
+        // Most conditions hold within milliseconds. A long wait polls less often, to save processor time
+        Awaitility.setDefaultPollInterval((count, previous) -> Duration.ofMillis(Math.min(10L * count, 200)));
         Awaitility.ignoreExceptionsByDefaultMatching(PatientWaits::isTransient);
     }
 

@@ -57,6 +57,7 @@ public final class PostgresqlServer implements DatabaseServer {
         if (primary == null) {
             run(command(
                     "initdb",
+                    "--no-sync",
                     "--auth=scram-sha-256",
                     "--username=" + USER,
                     "--pwfile=" + password,
@@ -77,13 +78,13 @@ public final class PostgresqlServer implements DatabaseServer {
 
     /** The server of this JVM. Tests are skipped if PostgreSQL is not installed. */
     public static PostgresqlServer shared() {
-        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
+        assumeInstalled();
         return Shared.SERVER;
     }
 
     /** Starts another server, whose settings a test may change. The test must {@link #delete} it. */
     public static PostgresqlServer separate() throws IOException {
-        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
+        assumeInstalled();
         return new PostgresqlServer();
     }
 
@@ -124,6 +125,11 @@ public final class PostgresqlServer implements DatabaseServer {
     /** Starts an asynchronous standby on loopback. */
     public PostgresqlServer standby() throws IOException {
         return new PostgresqlServer(List.of(), FreePorts.first(), this);
+    }
+
+    private static void assumeInstalled() {
+        Suite.SLOW.requireFor("PostgreSQL");
+        assumeTrue(Files.isDirectory(INSTALLED), "needs Debian's package postgresql");
     }
 
     int port() {

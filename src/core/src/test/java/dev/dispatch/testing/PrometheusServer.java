@@ -36,6 +36,7 @@ public final class PrometheusServer implements AutoCloseable {
      * @param ports the targets, on loopback
      */
     public PrometheusServer(Path folder, Path rules, Map<String, ?> job, List<Integer> ports) throws IOException {
+        Suite.NIGHTLY.requireFor("Prometheus");
         assumeTrue(
                 Stream.of(System.getenv("PATH").split(File.pathSeparator))
                         .anyMatch(each -> Files.isExecutable(Path.of(each, "prometheus"))),

@@ -3,15 +3,14 @@ package dev.dispatch.testing;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaAnnotation;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 
 /** Conventions that the tests of all modules keep. */
 public final class TestConventions {
@@ -26,9 +25,9 @@ public final class TestConventions {
     static final ArchRule noTestIsDisabled =
             noClasses().should().dependOnClassesThat().haveFullyQualifiedName("org.junit.jupiter.api.Disabled");
 
-    /** {@code bin/test} leaves these tests out. */
+    /** {@code bin/test} leaves these tests out. Tests that share the center of {@code CenterTest} may be quick. */
     @ArchTest
-    static final ArchRule testsThatStartAMemberAreTagged = classes()
+    static final ArchRule testsThatStartAMemberAreNotQuick = classes()
             .that()
             .haveSimpleNameEndingWith("Tests")
             .and(dependOnAnyOf(
@@ -38,7 +37,20 @@ public final class TestConventions {
                     "TestHazelcastFactory",
                     "DeviceApplication"))
             .should()
-            .beMetaAnnotatedWith(tag("cluster"));
+            .beMetaAnnotatedWith(Slow.class)
+            .orShould()
+            .beMetaAnnotatedWith(Nightly.class);
+
+    /** The class chooses its rows without knowing the suites of its methods, so a slow or nightly method would miss some rows. */
+    @ArchTest
+    static final ArchRule methodsOfAClassWithDatabasesHaveNoSuite = noMethods()
+            .that()
+            .areDeclaredInClassesThat()
+            .areAnnotatedWith(DatabaseSource.class)
+            .should()
+            .beMetaAnnotatedWith(Slow.class)
+            .orShould()
+            .beMetaAnnotatedWith(Nightly.class);
 
     private static DescribedPredicate<JavaClass> dependOnAnyOf(String... types) {
         return describe(
@@ -46,13 +58,6 @@ public final class TestConventions {
                 type -> type.getDirectDependenciesFromSelf().stream()
                         .anyMatch(each ->
                                 List.of(types).contains(each.getTargetClass().getSimpleName())));
-    }
-
-    private static DescribedPredicate<JavaAnnotation<?>> tag(String name) {
-        return describe(
-                "@Tag " + name,
-                annotation -> annotation.getRawType().isEquivalentTo(Tag.class)
-                        && annotation.get("value").filter(name::equals).isPresent());
     }
 
     /** JUnit 4 is on the classpath for Hazelcast only; nothing would run such a test. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.NeedsNetworks;
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.springframework.util.FileSystemUtils;
  * provider has sent, and the renewals are the rows in the table of invoices.
  */
 @NeedsNetworks
+@Nightly
 class BillingIT {
     private static final List<String> CUSTOMERS =
             IntStream.range(0, 12).mapToObj(number -> "customer-" + number).toList();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.jayway.jsonpath.JsonPath;
 import com.sun.net.httpserver.HttpServer;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +33,7 @@ import org.springframework.util.FileSystemUtils;
 import org.springframework.web.client.RestClient;
 
 /** The example Site watch as others build and run it: in a folder of its own, with Dispatch from a clone and from a release. */
+@Nightly
 class ExampleIT {
     private static final int SITES = 20;
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.example.ledger.LedgerApplication;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import org.springframework.web.client.HttpServerErrorException;
 import org.springframework.web.client.RestClient;
 
 /** The released starter and today's never act beside each other, whichever starts first. */
+@Nightly
 class MixedVersionsIT {
     private static final String WAITS = "This instance takes no turns and no changes";
     private static final String ACTS = "This instance takes turns and changes";

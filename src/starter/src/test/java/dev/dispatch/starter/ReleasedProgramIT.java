@@ -3,6 +3,7 @@ package dev.dispatch.starter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,6 +42,7 @@ class ReleasedProgramIT {
     }
 
     @Test
+    @Nightly
     void compiledProgramOf732c7881ContinuesAfterAFullStop() throws Exception {
         String database = PostgresqlServer.shared().createDatabase();
         Path released = Builds.starter(SHOP.commit(), folder);

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.example.ledger.LedgerApplication;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
 /** Deploys a new version of an application and rolls it back, while clients update its workers at every instance. */
+@Nightly
 class RollingUpgradeIT {
     private static final String TODAY = "today";
     private static final int INSTANCES = 2;

@@ -9,6 +9,7 @@ import com.example.host.HostApplication;
 import com.example.host.Inventory;
 import dev.dispatch.starter.Host.With;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 
 /** Applications with the jar that users get, each in a process of its own. */
+@Nightly
 class StarterIT {
 
     private static final Path BUNDLE = Path.of("src/bundle/src/main/resources").toAbsolutePath();

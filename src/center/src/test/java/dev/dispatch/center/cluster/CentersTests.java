@@ -12,16 +12,16 @@ import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.InstanceEvent;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 
-@Tag("cluster")
+@Slow
 class CentersTests extends SharedClusterTest {
     @Test
     void everyCenterListsAllCentersOldestFirst() {

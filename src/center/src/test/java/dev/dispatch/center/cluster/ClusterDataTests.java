@@ -10,14 +10,14 @@ import com.hazelcast.test.Accessors;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The data of a cluster that has just started. */
-@Tag("cluster")
+@Slow
 class ClusterDataTests {
     /** With a few entries, these always have the maximum of backups. */
     private static final Set<String> SMALL = Set.of("cities", "claim-versions", "shutdowns", "runs", "default");

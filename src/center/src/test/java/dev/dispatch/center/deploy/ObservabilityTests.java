@@ -7,6 +7,8 @@ import dev.dispatch.center.process.Answer;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
 import dev.dispatch.testing.Manifest;
+import dev.dispatch.testing.Nightly;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The alerts and dashboards in {@code deploy/observability}. */
 @CenterTest
+@Slow
 class ObservabilityTests {
     private static final Path FOLDER = Path.of("deploy", "observability");
     private static final Pattern METRIC = Pattern.compile("\\b(?:dispatch|jvm|process|system)_[a-z_]+");
@@ -61,6 +64,7 @@ class ObservabilityTests {
 
     @ParameterizedTest
     @CsvSource({"check, config, prometheus.yml", "test, rules, alerts_test.yml"})
+    @Nightly
     void promtoolAcceptsConfigurationAndAlertTestsPass(String verb, String subject, String file) {
         boolean isInstalled =
                 Answer.of(Map.of(), "sh", "-c", "command -v promtool").status() == 0;

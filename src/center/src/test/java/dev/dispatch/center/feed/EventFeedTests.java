@@ -11,17 +11,17 @@ import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.center.registry.HeroEvent.Fallen;
 import dev.dispatch.center.registry.HeroEvent.Fallen.Fall;
 import dev.dispatch.testing.PatientWaits;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("cluster")
+@Slow
 class EventFeedTests extends SharedClusterTest {
     @RegisterExtension
     final TestCluster mortal = new TestCluster("dispatch.hero.rest-probability=0", "dispatch.hero.win-probability=0");

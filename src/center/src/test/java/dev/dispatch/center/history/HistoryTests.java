@@ -8,14 +8,14 @@ import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.testing.PatientWaits;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Slow
 class HistoryTests extends SharedClusterTest {
     private static final Duration WINDOW = Duration.ofMillis(Sample.WINDOW_MILLIS);
 

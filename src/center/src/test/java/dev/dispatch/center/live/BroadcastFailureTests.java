@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.console.Sections;
 import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -22,6 +23,7 @@ import org.springframework.messaging.support.MessageBuilder;
 import org.springframework.test.util.ReflectionTestUtils;
 
 @CenterTest
+@Slow
 record BroadcastFailureTests(Sections sections, MeterRegistry meters, TaskFailures failures) {
     @Test
     void broadcastThatFailsIsCountedAndContinuesUntilItsViewersHaveGone() {

@@ -2,12 +2,14 @@ package dev.dispatch.center.live;
 
 import dev.dispatch.center.web.console.Section;
 import dev.dispatch.testing.Interleavings;
+import dev.dispatch.testing.Nightly;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+@Nightly
 class BroadcastInterleavingsIT {
     private static final Section HEROES = Section.ofTopic("/topic/heroes");
 

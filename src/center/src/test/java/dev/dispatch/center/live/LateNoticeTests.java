@@ -7,6 +7,7 @@ import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.live.TestStompClient.Pushes;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.availability.ApplicationAvailability;
@@ -19,6 +20,7 @@ import org.springframework.test.context.TestPropertySource;
 @CenterTest
 @TestPropertySource(properties = "dispatch.hero.max-wound=1")
 @DirtiesContext
+@Slow
 record LateNoticeTests(
         Visitor visitor, @LocalServerPort int port, HazelcastInstance hazelcast, ApplicationAvailability availability) {
     @Test

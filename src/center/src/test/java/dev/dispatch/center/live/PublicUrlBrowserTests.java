@@ -8,16 +8,16 @@ import dev.dispatch.center.cluster.ForgottenCenters;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.testing.Slow;
 import java.util.Locale;
 import java.util.UUID;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Centers on different hosts, in a real browser, for which all names below localhost are this machine. */
 @NeedsBrowser
-@Tag("cluster")
+@Slow
 class PublicUrlBrowserTests {
     private final String cluster = UUID.randomUUID().toString();
     private final int first = FreePorts.first();

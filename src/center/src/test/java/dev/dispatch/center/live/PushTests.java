@@ -9,6 +9,7 @@ import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;
 import java.util.regex.MatchResult;
@@ -21,6 +22,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 @CenterTest
+@Slow
 class PushTests {
     private static final Pattern STREAM =
             Pattern.compile("(?s)<turbo-stream [^>]*target=\"([^\"]+)\"><template>(.*?)</template></turbo-stream>");

@@ -7,6 +7,7 @@ import dev.dispatch.center.live.TestStompClient.Pushes;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 @CenterTest
+@Slow
 record StuckViewerTests(@LocalServerPort int port, HeroEnlistment registry, MeterRegistry meters) {
     private static final int STUCK = 20;
     private static final int HEROES = 1000;

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.live.TestStompClient.Pushes;
 import dev.dispatch.center.web.CenterTest;
+import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
@@ -17,6 +18,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.messaging.simp.stomp.StompHeaders;
 
 @CenterTest
+@Slow
 class SubscriptionTests {
     private static final int ATTEMPTS = 10;
 

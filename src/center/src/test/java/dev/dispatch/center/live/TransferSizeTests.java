@@ -9,6 +9,7 @@ import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.testing.Slow;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -35,6 +36,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** The compressed size of a page with 50 heroes, its scripts, and its pushes. */
 @CenterTest
+@Slow
 record TransferSizeTests(@LocalServerPort int port, HeroEnlistment registry, HeroRegistry workers, History history) {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final Pattern LOADED =

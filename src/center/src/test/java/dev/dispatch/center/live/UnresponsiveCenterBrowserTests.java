@@ -8,6 +8,7 @@ import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.web.socket.messaging.SubProtocolWebSocketHandler;
 
@@ -92,10 +91,19 @@ record UnresponsiveCenterBrowserTests(
         }
     }
 
+    @Test
+    void pageWaitsForItsCenterWithoutWebSocketsAndLeavesItForAnother() throws IOException {
+        assertWaitsWithoutWebSockets(Browser.Kind.CHROMIUM);
+    }
+
     /** Firefox delays a new WebSocket the longer, the more have failed before. */
-    @ParameterizedTest
-    @EnumSource
-    void pageWaitsForItsCenterWithoutWebSocketsAndLeavesItForAnother(Browser.Kind kind) throws IOException {
+    @Test
+    @Nightly
+    void pageWaitsForItsCenterInFirefoxToo() throws IOException {
+        assertWaitsWithoutWebSockets(Browser.Kind.FIREFOX);
+    }
+
+    private void assertWaitsWithoutWebSockets(Browser.Kind kind) throws IOException {
         SlowNetwork center = new SlowNetwork(port, Duration.ZERO);
         try (ServerSocket frozen = frozenCenter();
                 Browser page = Browser.open(kind, center.port())) {

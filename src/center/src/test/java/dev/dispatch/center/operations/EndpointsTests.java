@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The actuator's endpoints. */
 @CenterTest
+@Slow
 class EndpointsTests {
     private final Visitor operator;
 

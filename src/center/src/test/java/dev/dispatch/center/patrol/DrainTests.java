@@ -12,14 +12,14 @@ import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.engine.cluster.DrainRefusedException;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("cluster")
+@Slow
 class DrainTests {
     private static final Duration TURN = Duration.ofSeconds(4);
 

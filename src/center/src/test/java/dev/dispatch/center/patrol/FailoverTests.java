@@ -6,17 +6,17 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.superhero.TurnRules;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Heroes move when centers crash, leave and join. */
-@Tag("cluster")
+@Slow
 class FailoverTests extends SharedClusterTest {
     private static final Duration TURN = Duration.ofSeconds(4);
     private static final Duration RECENTLY = Duration.ofSeconds(30);

@@ -15,6 +15,7 @@ import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +28,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +36,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.test.util.ReflectionTestUtils;
 
-@Tag("cluster")
+@Slow
 class PatrolLifecycleTests extends SharedClusterTest {
     /** With a single center, a test can change a roster in place. */
     @RegisterExtension

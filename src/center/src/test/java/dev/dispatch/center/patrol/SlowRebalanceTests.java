@@ -8,14 +8,14 @@ import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("cluster")
+@Slow
 class SlowRebalanceTests {
     @RegisterExtension
     final TestCluster cluster = new TestCluster("dispatch.hero.max-wound=0");

@@ -12,6 +12,7 @@ import dev.dispatch.center.registry.PlannedTermination;
 import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -21,11 +22,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("cluster")
+@Slow
 class SplitTests {
     /** Rosters are merged one after another, and each may wait for a backup that is just joining. */
     private static final Duration MERGE_LIMIT = Duration.ofMinutes(2);

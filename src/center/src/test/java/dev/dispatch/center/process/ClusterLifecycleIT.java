@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -257,6 +258,7 @@ class ClusterLifecycleIT {
 
     /** With the names and addresses of a real installation, and without a store. */
     @Test
+    @Nightly
     void clusterGoesOnWithoutCenterWhosePortIsTaken() throws Exception {
         settings.put("DISPATCH_CLUSTER_NAME", "Büro");
         settings.put("DISPATCH_STORE", "none");

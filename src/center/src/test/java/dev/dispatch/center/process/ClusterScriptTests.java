@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Slow starts of a copy of {@code bin/cluster} with a short limit. A center is a shell script, and the test answers at its port. */
+@Slow
 class ClusterScriptTests {
     private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol");
 

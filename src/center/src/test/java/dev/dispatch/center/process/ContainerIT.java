@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.github.dockerjava.api.model.Volume;
+import dev.dispatch.testing.Nightly;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -30,6 +31,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The image and the Compose file, used as the documentation says, and faults of containers. Each test begins with three centers and all heroes. */
 @TestMethodOrder(OrderAnnotation.class)
+@Nightly
 class ContainerIT {
     @RegisterExtension
     @Order(1)

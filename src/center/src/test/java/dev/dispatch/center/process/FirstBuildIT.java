@@ -3,6 +3,7 @@ package dev.dispatch.center.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/build} in a copy of the project. */
+@Nightly
 class FirstBuildIT {
     private static final Duration BUILD = Duration.ofMinutes(8);
 

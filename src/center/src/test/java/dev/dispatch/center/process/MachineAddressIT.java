@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.NeedsNetworks;
+import dev.dispatch.testing.Nightly;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Centers on a machine with a network of its own. */
 @NeedsNetworks
+@Nightly
 class MachineAddressIT {
     @RegisterExtension
     static final ProcessCluster cluster = new ProcessCluster()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.testing.Nightly;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -157,6 +158,7 @@ class PageIT {
     }
 
     @Test
+    @Nightly
     void pageShutsItsOwnCenterDownWithAndWithoutJavaScript() {
         List<CenterProcess> processes = cluster.start("Gotham", "Metropolis", "Capitol");
         List<CenterApi> centers = cluster.apis(processes);
@@ -205,6 +207,7 @@ class PageIT {
     }
 
     @Test
+    @Nightly
     void messageAboutAShutdownIsGoneWhenTheCenterRunsAgain() {
         CenterProcess process = cluster.start("Gotham").get(0);
         CenterApi center = process.api();

@@ -6,6 +6,7 @@ import dev.dispatch.center.live.SlowNetwork;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The page of centers with a password behind published ports, in a real browser. */
 @NeedsBrowser
+@Nightly
 class PublishedPortsIT {
     private static final String PASSWORD = "correct horse battery";
     private static final Duration NEXT_CENTER = Duration.ofSeconds(10);

@@ -30,6 +30,10 @@ class ScriptTests {
                 "bin/test",
                 ".ci/build-commit",
                 ".ci/engine",
+                ".ci/install",
+                ".ci/nightly",
+                ".ci/report",
+                ".ci/run",
                 ".ci/production"
             })
     void scriptWorksByLinksAndWithCdpath(String script) throws IOException {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Manifest;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.Pod;
 import dev.dispatch.testing.PodSpec;
 import dev.dispatch.testing.PrometheusQueries;
@@ -31,6 +32,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
  * Runs the pods of {@code deploy/kubernetes} in Docker, while Prometheus scrapes them. A network alias stands in for the headless service: it
  * resolves to all running pods, ready or not. One test follows the cluster through its life, because the starts take most of the time.
  */
+@Nightly
 class StatefulSetIT {
     @RegisterExtension
     @Order(1)

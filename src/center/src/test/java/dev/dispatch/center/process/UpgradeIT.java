@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.TurnRules;
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +68,22 @@ class UpgradeIT {
 
     @Test
     void rollingUpgradeAndRollbackLoseNothing() throws IOException {
-        Path earlier = CenterProcess.build(commits("compatible").get(0));
+        upgradeAndRollBack(commits("compatible").get(0));
+    }
+
+    static List<String> older() throws IOException {
+        return commits("older").stream().filter(commit -> !commit.isEmpty()).toList();
+    }
+
+    @ParameterizedTest(allowZeroInvocations = true)
+    @MethodSource("older")
+    @Nightly
+    void rollingUpgradeFromAnOlderCommitLosesNothing(String commit) {
+        upgradeAndRollBack(commit);
+    }
+
+    private void upgradeAndRollBack(String commit) {
+        Path earlier = CenterProcess.build(commit);
         start(earlier, CITIES);
         enlist();
 
@@ -82,6 +98,7 @@ class UpgradeIT {
 
     @ParameterizedTest
     @MethodSource("refused")
+    @Nightly
     void versionsThatRefuseEachOtherUpgradeByAFullStop(String commit) {
         Path earlier = CenterProcess.build(commit);
         start(earlier, "Gotham", "Metropolis");

@@ -16,6 +16,7 @@ import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -27,10 +28,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Slow
 class CommandTests extends SharedClusterTest {
     private static final int CLIENTS = 16;
 

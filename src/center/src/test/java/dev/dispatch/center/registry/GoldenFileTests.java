@@ -29,6 +29,7 @@ import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterSnapshot;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerLookupResult;
+import dev.dispatch.testing.Slow;
 import java.lang.reflect.Array;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -47,7 +48,6 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.BeanUtils;
 import org.springframework.test.json.JsonContent;
@@ -56,7 +56,7 @@ import org.springframework.test.json.JsonContent;
  * Reads what earlier versions have written: {@code compact/<version>.txt} has one object of each Compact type with its schema.
  * {@link #main} writes the file of a new version; the files of released versions never change.
  */
-@Tag("cluster")
+@Slow
 class GoldenFileTests extends SharedClusterTest {
     private static final Map<Class<?>, Object> SIMPLE = Map.of(
             byte.class,

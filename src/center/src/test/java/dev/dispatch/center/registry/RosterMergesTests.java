@@ -12,15 +12,15 @@ import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 
-@Tag("cluster")
+@Slow
 class RosterMergesTests extends SharedClusterTest {
     /** How many merges fail at first, of rosters and of plans each. */
     private static final int FAILING = 1;

@@ -15,6 +15,7 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,13 +25,12 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes that are acknowledged when the store has them. */
-@Tag("cluster")
+@Slow
 class StoredAcknowledgmentTests {
     @TempDir
     static Path folder;

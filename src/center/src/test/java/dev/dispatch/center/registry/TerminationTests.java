@@ -15,6 +15,7 @@ import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.RosterCommand.MergeRoster;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -22,10 +23,9 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Slow
 class TerminationTests extends SharedClusterTest {
     private PlannedTerminations terminations;
 

@@ -3,6 +3,7 @@ package dev.dispatch.center.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.simulation.Schedule.Step;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -14,19 +15,29 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the same random schedules each time. New ones are for {@code bin/simulate}. */
 class SimulationTests {
+    private static final int QUICK_SCHEDULES = 10;
     private static final int SCHEDULES = 150;
     private static final int STORED_SCHEDULES = 12;
     private static final Duration FAULT_TIME = Duration.ofSeconds(60);
     private static final Set<KnownHole> EXCLUDED = EnumSet.allOf(KnownHole.class);
 
     @Test
-    void invariantsHoldUnderRandomFaults() {
-        for (long seed = 1; seed <= SCHEDULES; seed++) {
+    void invariantsHoldInAFewSchedules() {
+        for (long seed = 1; seed <= QUICK_SCHEDULES; seed++) {
             assertHolds(Schedule.of(seed));
         }
     }
 
     @Test
+    @Slow
+    void invariantsHoldUnderRandomFaults() {
+        for (long seed = QUICK_SCHEDULES + 1; seed <= SCHEDULES; seed++) {
+            assertHolds(Schedule.of(seed));
+        }
+    }
+
+    @Test
+    @Slow
     void invariantsHoldWithStoreAndStopsOfAllCenters() {
         for (long seed = 1; seed <= STORED_SCHEDULES; seed++) {
             assertHolds(Schedule.stored(seed));
@@ -47,6 +58,7 @@ class SimulationTests {
 
     @ParameterizedTest
     @EnumSource
+    @Slow
     void plantedFaultIsFound(Fault fault) {
         // the seeds that find them, or later ones if the simulator has changed since
         long firstSeed = switch (fault) {

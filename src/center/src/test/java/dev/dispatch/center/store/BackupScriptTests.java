@@ -12,6 +12,7 @@ import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The script of the daily backup in {@code deploy/machine}, with the URLs of centers, on a real PostgreSQL with TLS. */
+@Slow
 class BackupScriptTests {
     private static final String SCRIPT = "deploy/machine/dispatch-backup.sh";
     private static final WorkerSnapshot BATMAN = RULES.newcomer("Batman", 1);

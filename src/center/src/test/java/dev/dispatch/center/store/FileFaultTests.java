@@ -9,6 +9,7 @@ import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.testing.Mount;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,14 +24,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
 
 /** A running center whose SQLite file cannot be written for a while. */
-@Tag("cluster")
+@Slow
 class FileFaultTests {
     @TempDir
     static Path folder;

@@ -16,6 +16,7 @@ import dev.dispatch.engine.save.StoreTable.Row;
 import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -40,24 +41,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
 /** On SQLite and on a real PostgreSQL. */
 @ParameterizedClass
-@FieldSource("DIALECTS")
+@DatabaseSource({"SQLITE", "POSTGRESQL"})
 class HeroDatabaseTests {
-    static final List<Dialect> DIALECTS = List.of(Dialect.SQLITE, Dialect.POSTGRESQL);
-
     private static final TurnRules OTHER_RULES = new TurnRules(Duration.ofSeconds(8), 0.1, 0.5, 40, 40);
     private static final long NOW = 1_764_300_000_123L;
     private static final int PARTITIONS = 3;
 
-    @Parameter
-    Dialect dialect = Dialect.SQLITE;
+    private final Dialect dialect;
 
     @TempDir
     static Path folder = Path.of("");
@@ -67,7 +63,12 @@ class HeroDatabaseTests {
 
     private final List<ConnectionPool> pools = new ArrayList<>();
     private String url = "";
-    private HeroDatabase database = new HeroDatabase(new SimpleDriverDataSource(), dialect, "", "", RULES);
+    private HeroDatabase database;
+
+    HeroDatabaseTests(String name) {
+        dialect = name.equals("SQLITE") ? Dialect.SQLITE : Dialect.POSTGRESQL;
+        database = new HeroDatabase(new SimpleDriverDataSource(), dialect, "", "", RULES);
+    }
 
     @BeforeEach
     void open() {

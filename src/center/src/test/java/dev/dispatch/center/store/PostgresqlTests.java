@@ -14,6 +14,7 @@ import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.time.ZoneId;
 import java.util.Collections;
@@ -38,6 +39,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 
 /** Databases and connections of PostgreSQL that are not as a center would make them. */
+@Slow
 class PostgresqlTests {
     private static final WorkerSnapshot MIA = RULES.newcomer("Mia 🦸🏽", 1);
 

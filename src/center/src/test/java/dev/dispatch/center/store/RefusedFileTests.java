@@ -11,6 +11,7 @@ import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.Mount;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -125,6 +126,7 @@ class RefusedFileTests {
 
     /** Not by permissions: root ignores them. */
     @Test
+    @Slow
     void readOnlyFolderIsRefused() throws Exception {
         byte[] before = Files.readAllBytes(file);
         Mount.run("mount", "--bind", folder, folder);

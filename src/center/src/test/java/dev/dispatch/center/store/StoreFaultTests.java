@@ -14,6 +14,7 @@ import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,12 +27,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Running centers whose store fails, on a real PostgreSQL. */
-@Tag("cluster")
+@Slow
 class StoreFaultTests {
     private final PostgresqlServer server = PostgresqlServer.shared();
     private final String url = server.createDatabase();

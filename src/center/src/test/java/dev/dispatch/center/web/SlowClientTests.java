@@ -3,6 +3,7 @@ package dev.dispatch.center.web;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 @CenterTest
+@Slow
 class SlowClientTests {
     /** Of each kind. By default, Tomcat has 200 threads. */
     private static final int CLIENTS = 120;

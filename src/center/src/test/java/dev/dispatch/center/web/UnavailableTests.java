@@ -2,6 +2,7 @@ package dev.dispatch.center.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.testing.Slow;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -10,6 +11,7 @@ import org.springframework.test.context.TestPropertySource;
 /** A center that refuses changes until a second center joins. */
 @CenterTest
 @TestPropertySource(properties = "dispatch.cluster.minimum-centers=2")
+@Slow
 record UnavailableTests(Visitor visitor) {
     @Test
     void apiAnswers503WithRetryAfter() {

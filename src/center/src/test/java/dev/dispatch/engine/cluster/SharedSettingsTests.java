@@ -7,15 +7,15 @@ import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** Settings that must be the same at all centers of a cluster. */
-@Tag("cluster")
+@Slow
 class SharedSettingsTests extends SharedClusterTest {
     @Test
     void centerWithOtherSettingIsRefused() {

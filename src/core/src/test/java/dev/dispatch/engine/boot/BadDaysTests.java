@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -30,7 +31,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +51,7 @@ import org.springframework.security.authentication.TestingAuthenticationToken;
 import org.springframework.security.core.context.SecurityContextHolder;
 
 /** Turns that misbehave, instances that differ, and a store that is away. */
-@Tag("cluster")
+@Slow
 @ExtendWith(OutputCaptureExtension.class)
 class BadDaysTests {
     private static final Semaphore RELEASE = new Semaphore(0);

@@ -8,6 +8,7 @@ import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.member.HostName;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,6 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The API of two instances with a store, asked at the first. */
-@Tag("cluster")
+@Slow
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InstancesApiTests {
     private static final String INSTANCES = "/dispatch/api/instances";

@@ -11,12 +11,12 @@ import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.membership.PeerQuery;
+import dev.dispatch.testing.Slow;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Slow
 class KindDirectoryTests {
     private final TestHazelcastFactory factory = new TestHazelcastFactory();
     private volatile Permit permit = Permit.denied("Another cluster runs mails");

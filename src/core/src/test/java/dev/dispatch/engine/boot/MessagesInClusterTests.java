@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Status;
@@ -40,7 +41,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -56,7 +56,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Messages between real instances. Each test follows one cluster through its life, because the starts take most of the time. */
-@Tag("cluster")
+@Slow
 class MessagesInClusterTests {
     private static final String STORE = "--dispatch.store.type=application";
     private static final List<String> NAMES =

@@ -10,6 +10,7 @@ import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.testing.LoggedWarnings;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @ExtendWith(OutputCaptureExtension.class)
+@Slow
 class MinimumInstancesLogTests {
 
     @RegisterExtension

@@ -6,6 +6,7 @@ import dev.dispatch.engine.boot.DeviceApplication.Device;
 import dev.dispatch.engine.boot.Wallets.Deposit;
 import dev.dispatch.engine.boot.Wallets.Wallet;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.PrometheusQueries;
 import dev.dispatch.testing.PrometheusServer;
@@ -17,13 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** The dashboard and the alert rules of the library, in a real Prometheus that scrapes two instances. */
-@Tag("cluster")
+@Nightly
 class MonitoringTests {
     private static final Path RULES = Path.of("deploy/observability/prometheus/worker-alerts.yml");
     private static final Path DASHBOARD = Path.of("deploy/observability/grafana/workers.json");

@@ -19,6 +19,7 @@ import dev.dispatch.engine.cluster.member.InstanceDirectory;
 import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.logging.LoggingSystem;
@@ -34,7 +34,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 /** When an instance with a member list holds data. The tests grant the permits. */
-@Tag("cluster")
+@Slow
 class PromotionTests {
 
     /** Longer than two steps of a drain. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
@@ -22,7 +23,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.WebApplicationType;
@@ -38,7 +38,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An application that has jobs, but no Worker bean. */
-@Tag("cluster")
+@Slow
 @ExtendWith(OutputCaptureExtension.class)
 class RecurringDeployTests {
     private static final int ADDED_JOBS = 30;

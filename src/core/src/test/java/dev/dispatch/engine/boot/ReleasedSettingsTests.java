@@ -3,6 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Recurring;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +20,7 @@ import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.servlet.function.RouterFunction;
 
 /** The settings that a released version offered to applications keep their names and their defaults. */
+@Slow
 class ReleasedSettingsTests {
     private static final String KIND = "dispatch.workers.devices.";
     private static final String ALL_JOBS = "dispatch.workers.recurring.";

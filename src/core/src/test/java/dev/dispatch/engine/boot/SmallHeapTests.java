@@ -3,6 +3,7 @@ package dev.dispatch.engine.boot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ApplicationRunner;
@@ -23,7 +23,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 
 /** A process with a heap of 128 MB that enlists more workers than fit. */
-@Tag("cluster")
+@Slow
 class SmallHeapTests {
     @ImportAutoConfiguration(WorkersAutoConfiguration.class)
     static class Application {

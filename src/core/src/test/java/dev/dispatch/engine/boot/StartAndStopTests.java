@@ -18,6 +18,7 @@ import dev.dispatch.engine.cluster.LocalInstance;
 import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
@@ -41,7 +42,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,7 +65,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** What an instance does with workers while it starts and stops. */
-@Tag("cluster")
+@Slow
 class StartAndStopTests {
     private static final String OFTEN = "--cron=* * * * * *";
 

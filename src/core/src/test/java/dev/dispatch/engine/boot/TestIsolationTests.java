@@ -7,6 +7,7 @@ import static org.springframework.boot.test.context.SpringBootTest.WebEnvironmen
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,7 +40,7 @@ import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.TestPropertySource;
 
 /** Contexts that Spring starts for tests, beside an application that runs with the same file of settings. */
-@Tag("cluster")
+@Slow
 class TestIsolationTests {
     private static final String SETTINGS = "spring.config.location=${isolation.settings}";
 

@@ -17,17 +17,17 @@ import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.framework.ProxyFactory;
 
-@Tag("cluster")
+@Slow
 class NameClaimsTests {
     private final TestHazelcastFactory factory = new TestHazelcastFactory();
 

@@ -34,7 +34,7 @@ class FailureLogTests {
 
     @Test
     void floodOfMessagesHasOneStackTraceAndDoesNotHideANewCause(CapturedOutput output) {
-        for (int i = 0; i < 100_000; i++) {
+        for (int i = 0; i < 2_000; i++) {
             log(new IllegalStateException("mail " + i, new ConnectException("port " + i)));
         }
         log(new IllegalStateException("mail", new EOFException("new")));

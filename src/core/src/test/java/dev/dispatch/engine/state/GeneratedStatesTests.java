@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.testing.Slow;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URI;
@@ -180,6 +181,7 @@ class GeneratedStatesTests {
 
     @ParameterizedTest
     @MethodSource("mappers")
+    @Slow
     void statesComeBackEqualAlsoThroughAnOlderVersion(JsonMapper mapper) {
         List<Shape> shapes = new ArrayList<>(keys);
         keys.forEach(key -> shapes.add(map(key, key)));

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.dispatch.engine.state.StateCodec.Decoded;
+import dev.dispatch.testing.Nightly;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -28,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Data classes that Kotlin's compiler has made. The build copies that compiler and Jackson's module to {@code src/core/target/kotlin}. */
 @SuppressWarnings("NullAway.Init")
+@Nightly
 class KotlinStatesIT {
     private static final Path JARS = Path.of("src/core/target/kotlin").toAbsolutePath();
     private static final String SOURCE = """

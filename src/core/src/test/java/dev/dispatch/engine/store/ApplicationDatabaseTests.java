@@ -19,6 +19,7 @@ import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,9 +44,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.EnumSource.Mode;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -140,7 +138,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // has no users
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB", "H2"}) // SQLite has no users
     void userWhoMayNotCreateTablesWorksOnceTheScriptsHaveRun(TestDatabase database) throws IOException {
         String url = database.create(folder);
         sql(url).execute("CREATE TABLE invoices (id INTEGER)");
@@ -166,7 +164,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "H2"}) // MySQL hides such a table, so it counts as missing
+    @DatabaseSource({"POSTGRESQL", "H2"}) // MySQL hides such a table, so it counts as missing
     void tableWithoutRightsRefusesTheStart(TestDatabase database) throws IOException {
         String url = database.create(folder);
         runScripts(database, url, "*.sql");
@@ -180,7 +178,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void outboxShowsCommittedRowsUntilTheirWorkersAreSaved(TestDatabase database) {
         HikariDataSource pool = pool(database.create(folder));
         pool.setTransactionIsolation("TRANSACTION_READ_UNCOMMITTED");
@@ -227,7 +225,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void missingTablesAreRefusedIfTheTeamRunsTheScripts(TestDatabase database) throws IOException {
         String url = database.create(folder);
         WorkerTable table = tableThatRunsNoScripts(pool(url));
@@ -244,14 +242,14 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "POSTGRESQL, 1, %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
-        "SQLITE, 1, %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
-        "POSTGRESQL, 2, %s/V3__fenced_saves.sql",
-        "SQLITE, 2, %s/V3__fenced_saves.sql",
-        "MYSQL, 1, %s/V2__fenced_saves.sql",
-        "MARIADB, 1, %s/V2__fenced_saves.sql",
-        "H2, 1, %s/V2__fenced_saves.sql"
+    @DatabaseSource({
+        "POSTGRESQL | 1 | %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
+        "SQLITE | 1 | %1$s/V2__schedules_and_exact_states.sql and %1$s/V3__fenced_saves.sql",
+        "POSTGRESQL | 2 | %s/V3__fenced_saves.sql",
+        "SQLITE | 2 | %s/V3__fenced_saves.sql",
+        "MYSQL | 1 | %s/V2__fenced_saves.sql",
+        "MARIADB | 1 | %s/V2__fenced_saves.sql",
+        "H2 | 1 | %s/V2__fenced_saves.sql"
     })
     void outdatedTablesWithoutAHistoryAreRefusedOrUpgraded(TestDatabase database, int version, String missing)
             throws IOException {
@@ -268,7 +266,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "SQLITE"}) // only these have a script that adds columns
+    @DatabaseSource({"POSTGRESQL", "SQLITE"}) // only these have a script that adds columns
     void scriptCountsAsMissingUntilItsColumnsExist(TestDatabase database) throws IOException {
         String url = database.create(folder);
         runScripts(database, url, "*.sql");
@@ -280,7 +278,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL, true", "POSTGRESQL, false", "SQLITE, true", "SQLITE, false"})
+    @DatabaseSource({"POSTGRESQL | true", "POSTGRESQL | false", "SQLITE | true", "SQLITE | false"})
     void upgradeMakesStatesOfTheFirstReleaseQueryable(TestDatabase database, boolean teamRunsScripts)
             throws IOException {
         String url = database.create(folder);
@@ -312,7 +310,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void startThatWasKilledHalfwayIsCompleted(TestDatabase database) {
         String url = database.create(folder);
         save(opened(pool(url)), "Ada");
@@ -325,7 +323,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // has no schemas
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB", "H2"}) // SQLite has no schemas
     void tablesAreInTheSchemaOfThePool(TestDatabase database) {
         String url = database.create(folder);
         save(opened(pool(url)), "Ada");
@@ -346,7 +344,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void storeSavesWhileThePoolIsExhausted(TestDatabase database) throws SQLException {
         String url = database.create(folder);
         HikariDataSource pool = pool(url);
@@ -360,7 +358,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void outageIsRetriedAlsoAtTheStart(TestDatabase database) {
         String url = database.create(folder);
         WorkerTable running = opened(pool(url));
@@ -381,7 +379,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"H2, SHUTDOWN", "SQLITE, BEGIN EXCLUSIVE"})
+    @DatabaseSource({"H2 | SHUTDOWN", "SQLITE | BEGIN EXCLUSIVE"})
     void outageOfAFileIsRetried(TestDatabase database, String accident) throws SQLException {
         String url = database.create(folder) + (database == TestDatabase.SQLITE ? "?busy_timeout=10" : "");
         WorkerTable table = opened(pool(url));
@@ -398,7 +396,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void frozenServerDoesNotBlockTheStore(TestDatabase database) {
         HikariDataSource pool = pool(database.create(folder));
         opened(pool); // the scripts can take longer than the short timeout
@@ -420,7 +418,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void serverReleasesTheLocksOfASilentConnection(TestDatabase database) {
         HikariDataSource pool = pool(database.create(folder));
         WorkerTable other = opened(pool);
@@ -438,7 +436,7 @@ class ApplicationDatabaseTests {
 
     /** The old primary keeps the connection as a standby, and the address leads to a server that lacks the last row. */
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void storeFollowsAFailover(TestDatabase database) {
         DriverManagerDataSource address = connect(database.create(folder));
         HikariDataSource pool = pool("");
@@ -466,7 +464,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "SQLITE", mode = Mode.EXCLUDE) // has no users
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB", "H2"}) // SQLite has no users
     void wrongPasswordRefusesTheStart(TestDatabase database) {
         String url = database.create(folder);
         sql(url).execute("SELECT 1"); // the first user owns a file of H2
@@ -478,7 +476,7 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"MYSQL, jdbc:mysql, jdbc:mariadb", "MARIADB, jdbc:mariadb, jdbc:mysql"})
+    @DatabaseSource({"MYSQL | jdbc:mysql | jdbc:mariadb", "MARIADB | jdbc:mariadb | jdbc:mysql"})
     void serverIsRecognizedBehindTheDriverOfTheOther(TestDatabase database, String own, String other) {
         String url = database.create(folder);
         WorkerTable table = opened(pool(url.replace(own, other)));
@@ -490,9 +488,9 @@ class ApplicationDatabaseTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "MYSQL, &characterEncoding=latin1, connect with utf8mb4",
-        "H2, ;COLLATION=ENGLISH STRENGTH PRIMARY, has the collation ENGLISH"
+    @DatabaseSource({
+        "MYSQL | &characterEncoding=latin1 | connect with utf8mb4",
+        "H2 | ;COLLATION=ENGLISH STRENGTH PRIMARY | has the collation ENGLISH"
     })
     void databaseThatWouldConfuseNamesIsRefused(TestDatabase database, String option, String reason) {
         assertThat(failure(true, table(pool(database.create(folder) + option))::open))

@@ -16,8 +16,10 @@ import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -35,8 +37,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -81,7 +81,14 @@ class ApplicationPoolTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"SQLITE, false", "SQLITE, true", "POSTGRESQL, false", "POSTGRESQL, true", "MYSQL, false", "H2, false"})
+    @DatabaseSource({
+        "SQLITE | false",
+        "SQLITE | true",
+        "POSTGRESQL | false",
+        "POSTGRESQL | true",
+        "MYSQL | false",
+        "H2 | false"
+    })
     void oneConnectionWithoutAutoCommitIsEnough(TestDatabase database, boolean isLazy) {
         String url = database.create(folder);
         try (HikariDataSource pool = ItemApplication.pool(url)) {
@@ -96,7 +103,7 @@ class ApplicationPoolTests {
 
     /** Unlike HikariCP, some pools reset nothing. */
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void connectionGoesBackAsItCame(TestDatabase database) throws SQLException {
         try (Connection connection = connect(database.create(folder)).getConnection()) {
             connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
@@ -122,6 +129,7 @@ class ApplicationPoolTests {
     }
 
     @Test
+    @Slow
     void tablesAreInTheSchemaOfThePoolAndPostgresqlWarnsOfNothing() {
         String url = PostgresqlServer.shared().createDatabase();
         PostgresqlServer.execute(url, "CREATE SCHEMA shop");
@@ -141,6 +149,7 @@ class ApplicationPoolTests {
     }
 
     @Test
+    @Slow
     void ownConnectionFollowsTheConfigurationOfThePool() {
         String url = PostgresqlServer.shared().createDatabase();
         PostgresqlServer.execute(url, "CREATE SCHEMA shop; CREATE USER rotating SUPERUSER PASSWORD 'first'");
@@ -174,6 +183,7 @@ class ApplicationPoolTests {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Slow
     void lookupOfEndsConnectsBesideThePoolAndDisconnects(boolean isApplication) {
         String url = PostgresqlServer.shared().createDatabase();
         JdbcTemplate sql = new JdbcTemplate(connect(url));
@@ -219,6 +229,7 @@ class ApplicationPoolTests {
     }
 
     @Test
+    @Slow
     void proxyThatChoosesTheSchemaIsNotBypassed() {
         String url = PostgresqlServer.shared().createDatabase();
         PostgresqlServer.execute(url, "CREATE SCHEMA shop");
@@ -232,6 +243,7 @@ class ApplicationPoolTests {
     }
 
     @Test
+    @Slow
     void subclassThatChoosesTheSchemaIsNotBypassed() {
         String url = PostgresqlServer.shared().createDatabase();
         PostgresqlServer.execute(url, "CREATE SCHEMA shop");
@@ -315,7 +327,7 @@ class ApplicationPoolTests {
 
     /** A pool that is not HikariCP's lends its connection. */
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void borrowedConnectionToAFrozenServerTimesOut(TestDatabase database) throws SQLException {
         String url = database.create(folder);
         openAndSave(connect(url));
@@ -332,6 +344,7 @@ class ApplicationPoolTests {
     }
 
     @Test
+    @Slow
     void saveWaitsForAnotherOneAlsoIfThePoolIsSerializable() throws SQLException {
         String url = PostgresqlServer.shared().createDatabase();
         try (HikariDataSource pool = ItemApplication.pool(url);
@@ -355,7 +368,7 @@ class ApplicationPoolTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void instancesCreateTheTablesAtTheSameTime(TestDatabase database) {
         String url = database.create(folder);
         Runnable start =

@@ -10,7 +10,9 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,9 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A statement that the store gives up leaves no session on the server. */
+@Slow
 class BlockedStatementTests {
     private static final Duration SHORT = Duration.ofSeconds(2);
     private static final InstanceTable.Identity SELF =
@@ -59,7 +61,7 @@ class BlockedStatementTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL, false", "POSTGRESQL, true", "MYSQL, false", "MARIADB, false"})
+    @DatabaseSource({"POSTGRESQL | false", "POSTGRESQL | true", "MYSQL | false", "MARIADB | false"})
     void heartbeatThatWaitsForALockLeavesNoSession(TestDatabase database, boolean hasPooler) throws Exception {
         String url = database.create(folder);
         stores.opened(connect(url));

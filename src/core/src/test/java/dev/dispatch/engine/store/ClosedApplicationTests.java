@@ -7,19 +7,19 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -27,7 +27,7 @@ import org.springframework.test.web.servlet.assertj.MockMvcTester;
 import org.springframework.web.context.WebApplicationContext;
 
 /** An application that has closed, or whose start was refused, leaves no thread, connection or port behind. */
-@Tag("cluster")
+@Slow
 class ClosedApplicationTests {
     /** The JDK and the drivers start these threads on first use, and share them between applications. */
     private static final Pattern SHARED = Pattern.compile(
@@ -70,7 +70,7 @@ class ClosedApplicationTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"H2, information_schema.sessions", "POSTGRESQL, " + POSTGRESQL_SESSIONS})
+    @DatabaseSource({"H2 | information_schema.sessions", "POSTGRESQL | " + POSTGRESQL_SESSIONS})
     void storeBesideAPoolLeavesNothing(TestDatabase database, String sessions) {
         String url = database.create(folder);
 

@@ -16,6 +16,7 @@ import dev.dispatch.engine.save.FencedTable.Outcome;
 import dev.dispatch.engine.save.FencedTable.StaleEpoch;
 import dev.dispatch.engine.sql.StatementPipeline;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,8 +31,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The locks of a save on a server: they fence a former owner, and never block its successor for long. */
@@ -54,13 +53,13 @@ class CommitLockTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "POSTGRESQL," + COMMIT,
-        "MYSQL," + COMMIT,
-        "MARIADB," + COMMIT,
-        "POSTGRESQL, halfway",
-        "MYSQL, halfway",
-        "MARIADB, halfway"
+    @DatabaseSource({
+        "POSTGRESQL | " + COMMIT,
+        "MYSQL | " + COMMIT,
+        "MARIADB | " + COMMIT,
+        "POSTGRESQL | halfway",
+        "MYSQL | halfway",
+        "MARIADB | halfway"
     })
     void ownerThatFreezesInItsCommitDoesNotBlockATakeover(TestDatabase database, String place) throws IOException {
         open(database);
@@ -87,7 +86,7 @@ class CommitLockTests {
 
     /** The saves overlap, and the second one must not overtake the waiting update. */
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void changeOfTheEpochWaitsOnlyForEarlierSaves(TestDatabase database) {
         open(database);
         WorkerTable other = stores.opened(stores.pool(url));
@@ -116,7 +115,7 @@ class CommitLockTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void saveGivesUpALockAndLeavesItsHolderAlone(TestDatabase database) throws SQLException {
         open(database);
         try (Connection other = TestDatabase.connect(url).getConnection();
@@ -134,7 +133,7 @@ class CommitLockTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL, 2", "MYSQL, 8", "MARIADB, 8"})
+    @DatabaseSource({"POSTGRESQL | 2", "MYSQL | 8", "MARIADB | 8"})
     void roundTripsDoNotGrowWithTheRosters(TestDatabase database, int roundTrips) throws IOException {
         open(database);
         try (FreezingProxy proxy = new FreezingProxy(url)) {

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.util.List;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +27,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Which bean keeps the workers, and how they live beside the application's own migrations. */
-@Tag("cluster")
+@Slow
 class DataSourceChoiceTests {
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
 

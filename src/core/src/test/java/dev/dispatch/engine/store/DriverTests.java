@@ -6,7 +6,9 @@ import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.io.File;
 import java.net.URL;
@@ -29,6 +31,7 @@ import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.util.ClassUtils;
 
 /** The store on a class path without Flyway, without a pool, and with one driver at most. */
+@Slow
 class DriverTests {
     @TempDir
     Path folder = Path.of("");
@@ -89,11 +92,11 @@ class DriverTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "SQLITE, dispatch.store.type=sqlite",
-        "SQLITE, dispatch.store.type=application",
-        "POSTGRESQL, dispatch.store.url=%s",
-        "POSTGRESQL, dispatch.store.type=application"
+    @DatabaseSource({
+        "SQLITE | dispatch.store.type=sqlite",
+        "SQLITE | dispatch.store.type=application",
+        "POSTGRESQL | dispatch.store.url=%s",
+        "POSTGRESQL | dispatch.store.type=application"
     })
     void ownDriverIsEnoughAndNoSystemPropertyChanges(TestDatabase database, String setting) throws Exception {
         String url = database.create(folder);

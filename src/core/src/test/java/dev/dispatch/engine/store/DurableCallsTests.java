@@ -9,8 +9,10 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.core.Hazelcast;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.store.CounterApplication.Counter;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PatientWaits;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -37,7 +39,6 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +55,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
 /** When calls return, as an application with a store sees it. */
-@Tag("cluster")
+@Slow
 @ExtendWith(OutputCaptureExtension.class)
 class DurableCallsTests {
     private static final String MODE = "--dispatch.store.acknowledge=";
@@ -91,7 +92,7 @@ class DurableCallsTests {
 
     /** The checks share an application, because its start takes most of the time. */
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void callsAndFirstTurnsWaitForTheStore(TestDatabase database) {
         use(database);
         Workers<Counter> counters = start(pool);

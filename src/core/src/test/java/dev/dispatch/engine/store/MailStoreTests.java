@@ -22,6 +22,7 @@ import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,12 +40,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** On each database, a save writes messages, keys and follow-ups exactly, and together with its mark. */
 @ParameterizedClass
-@EnumSource(TestDatabase.class)
+@DatabaseSource
 class MailStoreTests {
 
     private static final String ODD = "a\0 🦸 \uD800 \\u0041 $1 ' \" ";

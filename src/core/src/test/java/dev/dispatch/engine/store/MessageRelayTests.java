@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,14 +21,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Messages on their way from the outbox of each database to a mailbox. */
 @ParameterizedClass
-@EnumSource(TestDatabase.class)
+@DatabaseSource
 @ExtendWith(OutputCaptureExtension.class)
 class MessageRelayTests {
 

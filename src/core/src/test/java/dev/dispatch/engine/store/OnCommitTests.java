@@ -10,6 +10,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
@@ -73,6 +74,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ParameterizedClass
 @EnumSource
 @SuppressWarnings("NullAway.Init") // set for each setup
+@Slow
 class OnCommitTests {
 
     enum Setup {

@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.engine.cluster.member.HostName;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,13 +24,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -42,7 +42,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Instances that share a store, or a cluster, but not both. */
-@Tag("cluster")
+@Slow
 @ExtendWith(OutputCaptureExtension.class)
 class OneClusterTests {
     private static final Duration START = Duration.ofMinutes(4);
@@ -99,7 +99,7 @@ class OneClusterTests {
 
     /** The next test covers SQLite. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SQLITE")
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB", "H2"})
     void instanceThatCannotReachTheOtherIsNotReadyUntilThatStops(TestDatabase database, CapturedOutput output) {
         String url = database.create(folder);
         ConfigurableApplicationContext first = start(url);

@@ -12,6 +12,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** PostgreSQL's work is linear also in tables that were almost empty when it analyzed them and first planned the statements. */
+@Slow
 class QueryPlanTests {
     private static final RosterId MAILS = new RosterId("mails", 0);
     private static final int ROWS = 4_000;

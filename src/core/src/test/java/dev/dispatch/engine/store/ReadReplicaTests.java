@@ -12,6 +12,7 @@ import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.testing.Pgpool;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The store behind a proxy that sends reads to a replica, while that replica lags. */
 @SuppressWarnings("NullAway.Init") // set before all tests
+@Slow
 class ReadReplicaTests {
     private static final RosterId ITEMS = new RosterId("items", 0);
 

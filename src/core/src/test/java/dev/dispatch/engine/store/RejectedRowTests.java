@@ -22,6 +22,9 @@ import dev.dispatch.engine.save.FencedTable.Rejected;
 import dev.dispatch.engine.save.FencedTable.StaleMark;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.Nightly;
+import dev.dispatch.testing.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A save names the rows that the database rejects, and commits nothing. */
@@ -78,13 +79,14 @@ class RejectedRowTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL," + CHECK, "MYSQL," + CHECK, "MARIADB," + CHECK, "H2," + CHECK})
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "SQLITE|" + TRIGGER + "SELECT RAISE(ABORT, 'picky'); END",
-                "SQLITE|" + TRIGGER + "SELECT RAISE(ROLLBACK, 'picky'); END"
-            })
+    @DatabaseSource({
+        "POSTGRESQL | " + CHECK,
+        "MYSQL | " + CHECK,
+        "MARIADB | " + CHECK,
+        "H2 | " + CHECK,
+        "SQLITE | " + TRIGGER + "SELECT RAISE(ABORT, 'picky'); END",
+        "SQLITE | " + TRIGGER + "SELECT RAISE(ROLLBACK, 'picky'); END"
+    })
     void rejectedRowHoldsUpNoOthers(TestDatabase database, String rule) {
         open(database);
         sql.execute(rule);
@@ -96,7 +98,7 @@ class RejectedRowTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "SQLITE"}) // the others defer nothing
+    @DatabaseSource({"POSTGRESQL", "SQLITE"}) // the others defer nothing
     void rowThatViolatesADeferredConstraintIsFound(TestDatabase database) {
         open(database);
         String known = " REFERENCES people DEFERRABLE INITIALLY DEFERRED";
@@ -113,7 +115,7 @@ class RejectedRowTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "H2", "SQLITE"}) // the upsert of MySQL applies to any unique index
+    @DatabaseSource({"POSTGRESQL", "H2", "SQLITE"}) // the upsert of MySQL applies to any unique index
     void rowThatConflictsWithAnotherOfItsSaveIsFound(TestDatabase database) {
         open(database);
         sql.execute("CREATE UNIQUE INDEX picky ON dispatch_workers (state)");
@@ -122,6 +124,7 @@ class RejectedRowTests {
     }
 
     @Test
+    @Slow
     void rejectedEndOfAFullCheckpointIsFound() {
         open(TestDatabase.POSTGRESQL);
         commit(checkpoint(0, "Ada", "Bob"));
@@ -134,6 +137,7 @@ class RejectedRowTests {
     }
 
     @Test
+    @Nightly
     void rowThatExceedsAPacketIsRejectedAlone() {
         open(TestDatabase.MARIADB);
         String state = '"' + "'".repeat(8 << 20) + '"';
@@ -144,7 +148,7 @@ class RejectedRowTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void missingTableIsAFailureOfTheStore(TestDatabase database) {
         open(database);
         sql.execute("DROP TABLE dispatch_workers");

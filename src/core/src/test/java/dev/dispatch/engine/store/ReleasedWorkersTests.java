@@ -9,7 +9,9 @@ import dev.dispatch.engine.store.ItemApplication.Item;
 import dev.dispatch.engine.store.ItemApplication.ItemWorker;
 import dev.dispatch.engine.store.ReleasedAccounts.Account;
 import dev.dispatch.engine.store.ReleasedAccounts.Deposit;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
@@ -20,13 +22,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.http.MediaType;
 import org.springframework.test.json.JsonContent;
@@ -37,7 +36,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /** The stores of workers that released versions wrote, each with what its API answered before the graceful stop. */
-@Tag("cluster")
+@Slow
 class ReleasedWorkersTests {
     private static final Path RELEASED = Path.of("src/core/src/test/resources/released");
     private static final String LISTING = "?size=500&sort=name";
@@ -62,9 +61,9 @@ class ReleasedWorkersTests {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "SQLITE,     workers.json,            e5fc081f-38cc-3e2b-a1d6-b7236cb96dfc",
-        "POSTGRESQL, workers.postgresql.json, 77fd3cff-ad85-3867-b161-663a75a1560f"
+    @DatabaseSource({
+        "SQLITE | workers.json | e5fc081f-38cc-3e2b-a1d6-b7236cb96dfc",
+        "POSTGRESQL | workers.postgresql.json | 77fd3cff-ad85-3867-b161-663a75a1560f"
     })
     void storeOf35a3e0aOpensWhole(TestDatabase database, String listing, String failingId) throws IOException {
         open(restore(database, "35a3e0a/workers"), instance -> {
@@ -75,7 +74,7 @@ class ReleasedWorkersTests {
 
     /** Each outbox has four rows for the worker Waiting: enlist, terminate, put with the count 7, and run. */
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void storeOf732c7881OpensWholeWithItsOutbox(TestDatabase database) throws IOException {
         JsonNode before = read("732c7881/workers." + name(database) + ".json");
 
@@ -102,7 +101,7 @@ class ReleasedWorkersTests {
 
     /** Each of the accounts a0 to a5 has 100 cents, from a deposit with the key "first". */
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void storeOf5596eab3OpensWholeWithItsMessagesKeysAndJob(TestDatabase database) throws IOException {
         JsonNode before = read("5596eab3/workers." + name(database) + ".json");
 
@@ -139,8 +138,8 @@ class ReleasedWorkersTests {
                 .as(path)
                 .zipSatisfy(
                         expected.values(),
-                        (now, before) -> assertThat(new JsonContent(now.toString()))
-                                .isLenientlyEqualTo(before.toString()));
+                        (now, before) ->
+                                assertThat(new JsonContent(now.toString())).isLenientlyEqualTo(before.toString()));
     }
 
     /** Each paused account has a deposit of 50 cents, and then a withdrawal of 120, which fails in the other order. */

@@ -20,6 +20,7 @@ import dev.dispatch.engine.save.FencedTable.Committed;
 import dev.dispatch.engine.save.FencedTable.Outcome;
 import dev.dispatch.engine.save.FencedTable.StaleEpoch;
 import dev.dispatch.engine.save.FencedTable.StaleMark;
+import dev.dispatch.testing.DatabaseSource;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -36,14 +37,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /** On each database, a save writes all or nothing, and only from the stored marks in the current epoch. */
 @ParameterizedClass
-@CsvSource({"POSTGRESQL, ''", "MYSQL, &useAffectedRows=true", "MARIADB, ''", "H2, ''", "SQLITE, ?busy_timeout=30000"})
+@DatabaseSource({"POSTGRESQL |", "MYSQL | &useAffectedRows=true", "MARIADB |", "H2 |", "SQLITE | ?busy_timeout=30000"})
 class SaveTransactionTests {
     private static final RosterId MAILS = new RosterId("mails", 5);
     private static final RosterId OTHER_SITES = new RosterId("sites", 6);

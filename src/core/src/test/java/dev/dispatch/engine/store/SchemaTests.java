@@ -4,32 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Released versions know only V1, and open their store with Flyway. Upgrades and rollbacks must work. */
 @ParameterizedClass
-@FieldSource("RELEASED")
+@DatabaseSource({"SQLITE", "POSTGRESQL"})
 class SchemaTests {
-    static final List<Dialect> RELEASED = List.of(Dialect.SQLITE, Dialect.POSTGRESQL);
-
     private final DataSource source;
     private final String scripts;
 
-    SchemaTests(Dialect dialect) {
-
+    SchemaTests(String database) {
+        Dialect dialect = database.equals("SQLITE") ? Dialect.SQLITE : Dialect.POSTGRESQL;
         this.scripts = "dispatch/db/workers/" + dialect.name;
         this.source = new DriverManagerDataSource(
                 dialect == Dialect.SQLITE

@@ -11,8 +11,10 @@ import dev.dispatch.engine.outbox.OutboxInserter;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.sql.TableNames;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -22,7 +24,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -30,6 +31,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** All statements mean the same tables, whatever the schema of a connection is or becomes. */
 @ExtendWith(OutputCaptureExtension.class)
+@Slow
 class SearchPathTests {
     @RegisterExtension
     final OpenStores stores = new OpenStores();
@@ -132,7 +134,7 @@ class SearchPathTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"POSTGRESQL, SET search_path =", "MYSQL, USE", "MARIADB, USE", "H2, SET SCHEMA"})
+    @DatabaseSource({"POSTGRESQL | SET search_path =", "MYSQL | USE", "MARIADB | USE", "H2 | SET SCHEMA"})
     void connectionOfATenantWritesToTheTablesOfTheStore(TestDatabase database, String switchTo) throws SQLException {
         String url = database.create(folder);
         String tenant = "tenant" + System.nanoTime();

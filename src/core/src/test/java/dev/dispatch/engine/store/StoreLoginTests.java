@@ -8,6 +8,7 @@ import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.sql.ConnectionPool;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -42,6 +43,7 @@ public class StoreLoginTests {
     }
 
     @Test
+    @Slow
     void pluginOfTheDriverGetsItsParameters() {
         String url = "%s?authenticationPluginClassName=%s&token=%s"
                 .formatted(
@@ -54,11 +56,13 @@ public class StoreLoginTests {
 
     @ParameterizedTest
     @CsvSource({"'', password", "?sslmode=require, SSL", "?socketFactory=com.example.Missing, com.example.Missing"})
+    @Slow
     void loginThatTheDriverGivesUpRefusesTheStart(String parameters, String cause) {
         isRefused(PostgresqlServer.shared().url("postgres") + parameters, cause);
     }
 
     @Test
+    @Slow
     void loginThatAPoolerRefusesRefusesTheStart() throws IOException {
         PostgresqlServer server = PostgresqlServer.shared();
         String url = server.pool(server.createDatabase());
@@ -104,6 +108,7 @@ public class StoreLoginTests {
 
     /** Spring and the driver log that URL at the debug level. */
     @Test
+    @Slow
     void driverGetsAUrlWithoutPasswords() throws SQLException {
         String url =
                 PostgresqlServer.shared().createDatabase() + "?sslpassword=key&password=" + PostgresqlServer.PASSWORD;

@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -23,11 +25,9 @@ import java.util.function.Function;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -41,7 +41,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Follows the recipes of {@code docs/store.md} while production runs, with the SQL of that page. */
-@Tag("cluster")
+@Slow
 class StoreRecipeTests {
     private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
 
@@ -134,7 +134,7 @@ class StoreRecipeTests {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"POSTGRESQL", "MYSQL", "MARIADB"})
+    @DatabaseSource({"POSTGRESQL", "MYSQL", "MARIADB"})
     void userWithFourRightsRunsOnOwnMigrationsAndQueriesTheWorkers(TestDatabase database) throws IOException {
         String url = database.create(folder);
         migrate(database, url);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
@@ -15,7 +16,6 @@ import java.time.Instant;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -102,7 +102,7 @@ class TransactionRecipeTests {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void bookedVisitGetsOneNoticeAndACancelledOneGetsNone(TestDatabase database, @TempDir Path folder) {
         try (HikariDataSource pool = ItemApplication.pool(database.create(folder));
                 ConfigurableApplicationContext instance = ItemApplication.on(pool)

@@ -9,13 +9,14 @@ import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.sql.ApplicationDatabase;
 import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.Workers;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -26,10 +27,11 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Rows of the outbox that a newer version has written, as in a rolling deploy. */
 @ExtendWith(OutputCaptureExtension.class)
+@Slow
 class UnknownOperationTests {
 
     @ParameterizedTest
-    @EnumSource
+    @DatabaseSource
     void rowWaitsWithTheLaterRowsOfItsWorkerAndBlocksNoOther(
             TestDatabase database, @TempDir Path folder, CapturedOutput log) {
         try (HikariDataSource pool = ItemApplication.pool(database.create(folder));

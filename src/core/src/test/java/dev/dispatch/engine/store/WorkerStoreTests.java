@@ -40,6 +40,7 @@ import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
@@ -430,6 +431,7 @@ class WorkerStoreTests {
     }
 
     @Test
+    @Slow
     void oldEndDoesNotHideThatRowsAreLost() {
         review();
         cluster.keySet().forEach(id -> enlist(id, "w", 1));
@@ -539,6 +541,7 @@ class WorkerStoreTests {
     }
 
     @Test
+    @Slow
     void rosterThatHasOverflowedIsSavedWhole() {
         review();
         enlist(FIRST, "old", 3);

@@ -14,6 +14,7 @@ import dev.dispatch.engine.roster.application.TurnHolds;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.sql.ApplicationDatabase;
+import dev.dispatch.testing.DatabaseSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,20 +42,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The contract of the table, which each database keeps. {@link ApplicationDatabaseTests} has the rest of it. */
 @ParameterizedClass
-@CsvSource({
-    "POSTGRESQL,",
-    "MYSQL,",
-    "MARIADB,",
-    "SQLITE,",
-    "H2,",
-    "H2, ;MODE=PostgreSQL;DATABASE_TO_LOWER=TRUE",
-    "H2, ;MODE=MySQL;DATABASE_TO_UPPER=FALSE;IGNORECASE=TRUE",
-    "H2, ;MODE=Oracle"
+@DatabaseSource({
+    "POSTGRESQL | ",
+    "MYSQL | ",
+    "MARIADB | ",
+    "SQLITE | ",
+    "H2 | ",
+    "H2 | ;MODE=PostgreSQL;DATABASE_TO_LOWER=TRUE",
+    "H2 | ;MODE=MySQL;DATABASE_TO_UPPER=FALSE;IGNORECASE=TRUE",
+    "H2 | ;MODE=Oracle"
 })
 class WorkerTableTests {
     private static final long NOW = 1_764_300_000_123L;
@@ -72,10 +72,10 @@ class WorkerTableTests {
     private final HikariDataSource application;
     private final WorkerTable table;
 
-    WorkerTableTests(TestDatabase database, @Nullable String memoryOptions) {
+    WorkerTableTests(TestDatabase database, String memoryOptions) {
         String url = URLS.computeIfAbsent(
                 database + " " + memoryOptions,
-                key -> memoryOptions == null
+                key -> memoryOptions.isEmpty()
                         ? database.create(folder)
                         : "jdbc:h2:mem:" + UUID.randomUUID() + memoryOptions);
         this.database = database;

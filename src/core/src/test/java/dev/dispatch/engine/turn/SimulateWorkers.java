@@ -88,14 +88,17 @@ final class SimulateWorkers {
         return areFound;
     }
 
-    /** The first seed that breaks the invariant with the bug, and passes without the bug. */
-    static OptionalLong find(PlantedBug bug) {
+    private static OptionalLong find(PlantedBug bug) {
         return LongStream.rangeClosed(1, MAX_SEARCH)
-                .filter(seed ->
-                        new WorkerSimulation(seed, bug, bug.script, null).run() instanceof Invariant.Violation violation
-                                && violation.invariant == bug.breaks)
-                .filter(seed -> new WorkerSimulation(seed, PlantedBug.NONE, bug.script, null).run() == null)
+                .filter(seed -> finds(bug, seed))
                 .findFirst();
+    }
+
+    /** Whether the schedule of this seed breaks the invariant with the bug, and passes without the bug. */
+    static boolean finds(PlantedBug bug, long seed) {
+        return new WorkerSimulation(seed, bug, bug.script, null).run() instanceof Invariant.Violation violation
+                && violation.invariant == bug.breaks
+                && new WorkerSimulation(seed, PlantedBug.NONE, bug.script, null).run() == null;
     }
 
     private static String explain(Throwable failure) {

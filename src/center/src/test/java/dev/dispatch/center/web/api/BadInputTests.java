@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -18,6 +19,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 /** Invalid requests get a helpful problem and leave no trace in the log. */
 @CenterTest
 @ExtendWith(OutputCaptureExtension.class)
+@Slow
 class BadInputTests {
     /** Stands for itself in the tables: one character more than names and searches may have. */
     private static final String LONG = "a".repeat(65);

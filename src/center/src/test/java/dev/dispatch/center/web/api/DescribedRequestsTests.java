@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Sends what the OpenAPI description allows, as Swagger UI and generated clients do. */
 @CenterTest
+@Slow
 class DescribedRequestsTests {
     private static final List<String> TEXTS = List.of(
             "Batman",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Programs that were written against a released version keep working: its calls, fields and metrics are still there. */
 @CenterTest
+@Slow
 class ReleasedApiTests {
     private static final Path RELEASED = Path.of("src/center/src/test/resources/released/9602d68");
 

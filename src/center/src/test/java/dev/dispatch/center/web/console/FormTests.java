@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.springframework.web.util.UriUtils;
 
 /** The forms of the page and their undo. */
 @CenterTest
+@Slow
 record FormTests(Visitor visitor) {
     private static final Pattern UNDO = Pattern.compile("formaction=\"(/terminations/[0-9a-f-]{36}/undo)\"");
 

@@ -10,6 +10,7 @@ import dev.dispatch.engine.registry.LocatedWorker;
 import dev.dispatch.engine.roster.Tombstone;
 import dev.dispatch.engine.roster.WorkerName;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.testing.Slow;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The page of one superhero in states that are hard to reach through the running program. */
 @CenterTest
+@Slow
 record HeroSectionTests(TemplateRenderer templates, HeroEnlistment registry, PlannedTerminations terminations) {
     @Test
     void fallenHeroShowsTimeAndTurns() {

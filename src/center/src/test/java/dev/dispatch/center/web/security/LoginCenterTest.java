@@ -6,13 +6,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.web.RequestAuditor;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import java.net.http.HttpResponse;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
@@ -34,7 +34,7 @@ import tools.jackson.databind.JsonNode;
             "dispatch.cluster.name=login-tests",
             "dispatch.hero.max-wound=0"
         })
-@Tag("cluster")
+@Slow
 abstract class LoginCenterTest {
     static final String PASSWORD = "correct horse battery";
     /** With characters that other bearer tokens cannot have. */

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -15,6 +16,7 @@ import org.springframework.test.context.TestPropertySource;
 /** A center in a container, which is published at a port that it does not know. */
 @CenterTest
 @TestPropertySource(properties = "dispatch.allowed-hosts=desk.example")
+@Slow
 record PublishedPortTests(Visitor visitor, @LocalServerPort int port) {
     /** The range includes the own port, as in a container. */
     @DynamicPropertySource

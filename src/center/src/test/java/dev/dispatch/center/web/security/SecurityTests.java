@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
@@ -18,6 +19,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.mock.web.MockHttpServletRequest;
 
 @CenterTest
+@Slow
 record SecurityTests(Visitor visitor, @LocalServerPort int port) {
     @Test
     void formWithoutCsrfTokenIsRefused() {

@@ -8,6 +8,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,13 +18,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Tag("cluster")
+@Slow
 class DatabaseDiscoveryTests {
     private static final Map<String, String> DATABASE = Map.of("dispatch.cluster.discovery", "database");
 

@@ -13,17 +13,17 @@ import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.cluster.impl.operations.FetchMembersViewOp;
 import com.hazelcast.partition.Partition;
 import com.hazelcast.test.Accessors;
+import dev.dispatch.testing.Slow;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** In each test, Hazelcast by itself would go on waiting. */
-@Tag("cluster")
+@Slow
 class FastFailoverTests {
 
     private static final int HOUR = 3_600;

@@ -5,15 +5,15 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
 import com.hazelcast.test.Accessors;
+import dev.dispatch.testing.Slow;
 import java.util.Map;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("cluster")
+@Slow
 class FuturePollTests {
 
     @RegisterExtension

@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.testing.Slow;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("cluster")
+@Slow
 class MemberPromotionTests {
     private final TestHazelcastFactory factory = new TestHazelcastFactory();
 

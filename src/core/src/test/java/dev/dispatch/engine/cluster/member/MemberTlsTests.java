@@ -7,6 +7,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.testing.Slow;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +31,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundleKey;
 import org.springframework.boot.ssl.SslStoreBundle;
 
-@Tag("cluster")
+@Slow
 class MemberTlsTests {
     private static final MemberTls KEY = MemberTls.ofSecret(secret(1), "dispatch.password");
     private static final MemberTls OTHER_KEY = MemberTls.ofSecret(secret(2), "dispatch.password");

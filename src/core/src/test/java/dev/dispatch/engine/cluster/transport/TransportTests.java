@@ -15,6 +15,7 @@ import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.HazelcastInternals;
 import dev.dispatch.engine.cluster.member.LoopbackMembers;
 import dev.dispatch.engine.cluster.member.RecordCodec;
+import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,12 +29,11 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Real members with different numbers of partition threads. Each entry is a text, to which processors append words. */
-@Tag("cluster")
+@Slow
 class TransportTests {
     private static final String MAP = "texts";
     private static final int KEYS = 200;
