@@ -38,7 +38,7 @@ public class DispatchApplication {
         application.setDefaultProperties(Map.of("spring.config.location", SETTINGS));
         application.addInitializers(context -> UnreadLog.install());
         application.addListeners(new ExitOnBrokenLiveness());
-        application.run(args);
+        new ShutdownHook().run(application, args);
     }
 
     /**

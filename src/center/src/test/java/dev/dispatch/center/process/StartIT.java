@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.web.Visitor;
 import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Nightly;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -56,6 +57,7 @@ class StartIT {
     }
 
     @Test
+    @Nightly
     void libraryOfSqliteThatCannotBeUnpackedIsRefused() {
         CenterProcess center =
                 cluster.start(Map.of("DISPATCH_STORE", "sqlite", "DISPATCH_JAVA_OPTS", "-Dorg.sqlite.tmpdir=/proc"));
@@ -115,6 +117,7 @@ class StartIT {
                 "bin/center",
                 "java -XX:TieredStopAtLevel=1 -Duser.language=ar -Duser.country=EG -jar target/dispatch.jar"
             })
+    @Nightly
     void centerGoesOnWithoutItsFilesAndInEveryLanguage(String command, @TempDir Path project) throws Exception {
         // with their times, which the archive of classes knows
         Process copy = new ProcessBuilder(
@@ -202,6 +205,7 @@ class StartIT {
     }
 
     @Test
+    @Nightly
     void newcomerJoinsWhileOldestCenterIsFrozen() {
         CenterProcess gotham = cluster.start("Gotham").get(0);
         gotham.api();
@@ -216,6 +220,39 @@ class StartIT {
         await().untilAsserted(() -> assertThat(capitol.get("/api/centers").findValuesAsString("city"))
                 .containsExactly("Metropolis", "Capitol"));
         assertThat(metropolis.idOf("Capitol")).isEqualTo(capitol.idOf("Capitol"));
+    }
+
+    @Test
+    void stopWhileTheMemberStartsIsQuiet() {
+        assertStopsQuietly(Duration.ZERO);
+    }
+
+    @Test
+    @Nightly
+    void stopAtAnyMomentOfAJoinIsQuiet() {
+        CenterProcess gotham = cluster.start("Gotham").get(0);
+        gotham.api();
+
+        for (int millis = 0; millis <= 6_000; millis += 500) {
+            assertStopsQuietly(Duration.ofMillis(millis));
+        }
+
+        assertThat(gotham.output()).doesNotContain(" ERROR ", "\tat ", "Lost ");
+    }
+
+    /** Stops a center this long after its member has begun to start. */
+    private static void assertStopsQuietly(Duration delay) {
+        CenterProcess center = cluster.start(Map.of("PORT", "0", "LOGGING_LEVEL_COM_HAZELCAST_CORE", "info"));
+        await().atMost(Duration.ofSeconds(150))
+                .during(delay)
+                .until(() -> center.output().contains("is STARTING"));
+
+        center.terminate();
+
+        assertThat(center.exitStatus()).as(center.output()).isEqualTo(143);
+        assertThat(center.output())
+                .containsAnyOf("Stopped during the start", "is shutting down")
+                .doesNotContain(" ERROR ", "\tat ");
     }
 
     private static void assertRefused(CenterProcess center, String reason) {
