@@ -51,6 +51,7 @@ class ReleasedWorkersApiTests {
         store = folder.resolve("workers.db");
         application = DeviceApplication.start(
                 Wallets.ARGUMENT,
+                "--spring.application.version=1.0",
                 "--dispatch.web.local=true",
                 "--dispatch.store.type=sqlite",
                 "--dispatch.store.file=" + store,
