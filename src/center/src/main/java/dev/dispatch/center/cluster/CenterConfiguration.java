@@ -76,7 +76,7 @@ class CenterConfiguration {
         LocalCenter center = new LocalCenter(
                 instance, clusterClock, port, HttpAddress.url(settings, bind, instance.address(), port), isUrlPublic);
         instance.extend(center::url, center::withFigures);
-        claims.renew(instance);
+        claims.renewAtStart(instance);
         return center;
     }
 

@@ -125,6 +125,9 @@ public class Drain implements DisposableBean {
             beginSteps();
         } else {
             MemberPromotion.promote(hazelcast);
+            if (dataMembers().size() == 1) {
+                claims.renew(instances.self()); // the claim is gone if the others were lost during the start
+            }
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +62,8 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
      */
     LocalInstance admit(Function<String, LocalInstance> instance) {
         while (true) {
-            LocalInstance self = instance.apply(claim());
-            Claim holder = tryRenew(self);
+            LocalInstance self = instance.apply(takingOver(this::claim));
+            Claim holder = this.<@Nullable Claim>takingOver(() -> tryRenew(self));
             if (holder == null || properties.instanceName() != null) {
                 requireFree(self.name(), holder);
                 return self;
@@ -70,16 +71,35 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         }
     }
 
+    /** Like {@link #renew}, for a starting instance, which takes over if all data members are lost. */
+    public void renewAtStart(LocalInstance self) {
+        takingOver(() -> {
+            renew(self);
+            return true;
+        });
+    }
+
+    /** Runs a step of the start, and retries the step if the last data member is lost meanwhile. */
+    private <T extends @Nullable Object> T takingOver(Supplier<T> step) {
+        while (true) {
+            ProcessShutdown.refuseStartIfInProgress();
+            // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
+            if (!MemberReset.isEnabled(hazelcast.getConfig()) && lacksDataMembers()) {
+                MemberPromotion.promote(hazelcast);
+            }
+            try {
+                return step.get();
+            } catch (NoDataMemberInClusterException e) {
+                // The next attempt promotes this member, or postpones the claim
+            }
+        }
+    }
+
     /** Claims the configured name, or the first free default; refuses the start if a live instance has it, or none is free. */
     String claim() {
-        ProcessShutdown.refuseStartIfInProgress();
         String name = properties.instanceName();
         if (isPostponed()) {
             return name != null ? name : defaultNames().findFirst().orElseThrow();
-        }
-        // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
-        if (!MemberReset.isEnabled(hazelcast.getConfig()) && lacksDataMembers()) {
-            MemberPromotion.promote(hazelcast);
         }
         if (name != null) {
             requireFree(name, claim(name));
@@ -188,15 +208,10 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
     /** The claim of another live instance that has the name; null if it is now ours. */
     private @Nullable Claim claim(String name) {
         Claim mine = new Claim(hazelcast.getCluster().getLocalMember().getUuid(), "", key.derive(SEAL));
-        try {
-            return RETRY.<@Nullable Claim>invoke(() -> {
-                deleteClaimsOfGoneHosts();
-                return claim(name, mine);
-            });
-        } catch (NoDataMemberInClusterException e) {
-            throw new StartRefusedException(
-                    Terms.of("The other instances were lost while this one joined them; start it again"));
-        }
+        return RETRY.<@Nullable Claim>invoke(() -> {
+            deleteClaimsOfGoneHosts();
+            return claim(name, mine);
+        });
     }
 
     private @Nullable Claim claim(String name, Claim mine) {

@@ -16,16 +16,13 @@ import dev.dispatch.engine.cluster.NameClaims.Claim;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.testing.TestSettings;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.springframework.aop.framework.ProxyFactory;
 
 @Slow
 class NameClaimsTests {
@@ -38,16 +35,14 @@ class NameClaimsTests {
 
     /** For example because both processes had no processor for five seconds. */
     @Test
-    void startIsRefusedIfAllOtherCentersAreLostMeanwhile() {
+    void startingCenterTakesOverIfAllOtherCentersAreLostMeanwhile() {
         HazelcastInstance only = factory.newHazelcastInstance(config());
-        // By default, operations wait two minutes for a member that holds data
-        Config impatient = config().setProperty("hazelcast.invocation.max.retry.count", "3");
-        HazelcastInstance newcomer = factory.newHazelcastInstance(impatient.setLiteMember(true));
-        NameClaims claims = claims(whenMapIsAskedFor(newcomer, only::shutdown), "dispatch.city=Gotham");
+        HazelcastInstance newcomer = factory.newHazelcastInstance(config().setLiteMember(true));
+        LocalInstance center = new LocalInstance(newcomer, InstantSource.system(), "Gotham", status -> {});
 
-        assertThatThrownBy(() -> claims.claim())
-                .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("start it again");
+        claims(whenMapIsAskedFor(newcomer, only::shutdown)).renewAtStart(center);
+
+        assertThat(claims(newcomer).all()).containsOnlyKeys("Gotham");
     }
 
     @Test
@@ -170,7 +165,7 @@ class NameClaimsTests {
     }
 
     private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {
-        return ProxyFactory.getProxy(HazelcastInstance.class, (MethodInterceptor) call -> {
+        return mock(member.getClass(), call -> {
             if (call.getMethod().getName().equals("getMap")) {
                 action.run();
             }
