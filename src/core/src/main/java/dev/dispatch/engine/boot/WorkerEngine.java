@@ -9,6 +9,7 @@ import dev.dispatch.engine.cluster.Handover;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.MemberReset;
+import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.membership.MembershipService;
 import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.engine.pool.ApplicationPool;
@@ -88,12 +89,24 @@ final class WorkerEngine
     @Override
     public void start() {
         try {
-            openStore(); // first, because the member finds the others in the store
+            // First, because the member finds the others in the store
+            openStore(); // on this thread, because it can create beans of the application
+        } catch (RuntimeException e) {
+            closeStore();
+            ProcessShutdown.refuseStartIfInProgress();
+            throw e;
+        }
+        ShutdownShield.start(this::startParts);
+    }
+
+    private void startParts() {
+        try {
             startMember(); // as a lite member, which holds no rosters
             startKinds(); // before rosters arrive, whose turns would otherwise be late
             joinCluster();
         } catch (RuntimeException e) {
             context.close();
+            skipLastSave();
             runningKinds.ifPresent(RunningKinds::stop);
             closeStore();
             throw e;
@@ -106,6 +119,10 @@ final class WorkerEngine
 
     @Override
     public void stop() {
+        ShutdownShield.stop(this::stopParts);
+    }
+
+    private void stopParts() {
         isRunning = false;
         endTurns(); // after the rosters have moved, if other instances stay
         context.getBean(Handover.class).prepareLastSave();
@@ -168,7 +185,7 @@ final class WorkerEngine
         try {
             joined.orElseThrow().barrier().tryPass();
         } catch (StartRefusedException e) {
-            stop();
+            stopParts();
             throw e;
         }
     }
@@ -203,7 +220,7 @@ final class WorkerEngine
     /** Runs before the runners of the application, and so keeps them and its readiness waiting until this instance is admitted. */
     @Override
     public void run(ApplicationArguments arguments) {
-        joined.ifPresent(parts -> parts.barrier().pass());
+        joined.ifPresent(parts -> ShutdownShield.start(parts.barrier()::pass));
     }
 
     @Override
@@ -221,6 +238,11 @@ final class WorkerEngine
                         instances().gate(),
                         member().getLifecycleService())
                 .run(context.getEnvironment());
+    }
+
+    /** An instance that was never admitted has nothing to save. Its last save would wait for a permit, and then log an error. */
+    private void skipLastSave() {
+        store.ifPresent(opened -> opened.commitLoop().abort());
     }
 
     private void closeStore() {
