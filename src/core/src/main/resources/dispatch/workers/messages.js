@@ -79,7 +79,7 @@ export function messageList(list, kindName, name, refresh) {
     $("a", row).href = workerUrl(kindName, message.name);
     write($("a", row), message.name);
     write($("summary bdi", row), type);
-    write($("summary code", row), shortened(bodyText));
+    write($("summary code", row), shortened(bodyText) || "The store is away, or has lost the body");
     write($("pre", row), indented(bodyText));
     write($(".key", row), idempotencyKey ? `Idempotency key: ${idempotencyKey}` : "");
     write($(".id", row), `Id: ${id}`);

@@ -85,9 +85,9 @@ function condition({ id, state, answers, startedAt, seenAt }) {
 
 function saving(store) {
   if (!store) return ["–"];
-  const { safe, unsaved, lagMillis, rejected, failure, outage } = store;
+  const { safe, unsaved, lagMillis, rejected, failure, outage, thinned } = store;
   const lag = unsaved ? `${number(unsaved)} unsaved, lag ${duration(lagMillis)}` : "no lag";
-  const note = [lag, rejected && `${count(rejected, "worker")} rejected`, failure].filter(Boolean).join("; ");
+  const note = [lag, thinned && "too many turns to save each second", rejected && `${count(rejected, "worker")} rejected`, failure].filter(Boolean).join("; ");
   // While a save hangs, nothing counts the unsaved changes
   if (outage) return ["Away", "failure", failure ? note : "does not answer"];
   return !safe ? ["Not safe", "failure", note] : failure ? ["Retrying", "warning", note] : ["Safe", "success", note];

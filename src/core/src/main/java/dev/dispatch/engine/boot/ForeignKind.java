@@ -63,8 +63,18 @@ final class ForeignKind implements OutboxRelay.Kind {
     }
 
     @Override
+    public long clusterTime() {
+        return client.clusterTime();
+    }
+
+    @Override
     public int maxMessages() {
         return client.kind().settings().maxMessages();
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        return client.reserve(bytes);
     }
 
     /** The row waits, because only the bean knows the schedule of the new state. */

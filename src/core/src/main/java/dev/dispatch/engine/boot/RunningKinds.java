@@ -12,11 +12,14 @@ import dev.dispatch.engine.mailbox.StoredKeys;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.HeapSurvey;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.RosterMerges;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.FindHeapShortage;
+import dev.dispatch.engine.registry.protocol.OwnerClocks;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.WorkerStore;
@@ -97,14 +100,15 @@ final class RunningKinds {
         this.clusterClock = engine.getBean("clusterClock", InstantSource.class);
         this.clock = clock;
         this.store = store;
+        member.getUserContext().put(OwnerClocks.KEY, new OwnerClocks(clock, clusterClock));
         this.events = engine.getBean(WorkerEvents.class);
-        HeapBudget heap = HeapBudget.of(instances, properties, rosterClients.values());
-        HeapBudget heapOfTurns = heap.withHeadroom();
+        HeapSurvey survey = new HeapSurvey(
+                instances, rosterClients, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
         FollowUpForwarder followUps = new FollowUpForwarder(
                 new FollowUpDelivery(this::findForFollowUps, clock), this::forwardLater, failures.of("follow-ups"));
         this.calls = new KindClient.Context(
                 store,
-                bytes -> (CurrentTurn.isPresent() ? heapOfTurns : heap).reserve(bytes),
+                new HeapBudget(survey::measure, System::nanoTime),
                 Acknowledgments.register(member, instances.process()),
                 followUps);
     }
@@ -136,7 +140,7 @@ final class RunningKinds {
                     instances.processes().size() > 1,
                     store);
         }
-        store.ifPresent(opened -> opened.connect(member, instances, calls.acknowledgments()));
+        store.ifPresent(opened -> opened.connect(member, instances, calls.acknowledgments(), heap()));
         watch = rosterClients.values().stream()
                 .findAny()
                 .map(any -> ClusterMonitor.start(member, any, clock, failures.of("cluster-watch")));
@@ -183,6 +187,10 @@ final class RunningKinds {
         ForeignKind kind = new ForeignKind(description, rosters(description.name()), clock);
         var unused = startKind(kind.client, List.of()); // it takes no turns, so it needs no connection pool
         return kind;
+    }
+
+    HeapBudget heap() {
+        return calls.heap();
     }
 
     Rosters rosters(String kind) {
@@ -239,6 +247,19 @@ final class RunningKinds {
     boolean wereLoaded() {
         return rosterClients.values().stream()
                 .allMatch(client -> client.rosters().wereLoaded());
+    }
+
+    /** Runs an action soon if rosters of any instance wait in the store for room. */
+    void onHeapShortage(Runnable action) {
+        for (RosterClient client : rosterClients.values()) {
+            var unused = client.rosters()
+                    .submit(client.keys(), new FindHeapShortage())
+                    .thenAccept(shortages -> {
+                        if (!shortages.isEmpty()) {
+                            action.run();
+                        }
+                    });
+        }
     }
 
     /** The rosters of a kind whose owners lack its bean, each with the name of its owner. */

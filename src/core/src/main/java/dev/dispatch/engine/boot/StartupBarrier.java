@@ -78,6 +78,7 @@ final class StartupBarrier {
                         || opened.status().isProgressing(System.nanoTime()))
                 && System.nanoTime() - start < LOAD_TIMEOUT.toNanos()
                 && !kinds.wereLoaded()) {
+            kinds.onHeapShortage(drain::allowPromotion); // the others need the heap of this instance
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
         }
     }

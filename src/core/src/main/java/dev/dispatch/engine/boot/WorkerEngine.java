@@ -21,6 +21,7 @@ import dev.dispatch.engine.settings.StartRefusedException;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -142,6 +143,7 @@ final class WorkerEngine
             Set<String> exclusiveKinds = context.test().isTest() ? Set.of() : Set.copyOf(kinds.keySet());
             membership = store.map(
                     opened -> new MembershipService(opened.instanceTable(), properties, exclusiveKinds, failures));
+            membership.ifPresent(service -> store.orElseThrow().commitLoop().setCrashCheck(service::hasSeenCrash));
         }
     }
 
@@ -177,6 +179,15 @@ final class WorkerEngine
 
         StartupBarrier barrier = new StartupBarrier(instances(), drain(), runningKinds(), store, membership);
         TurnStarter turns = new TurnStarter(runningKinds(), drain(), barrier, context.failures());
+        store.ifPresent(opened -> turns.repeat(
+                new OutageDrain(
+                        opened.status(),
+                        overview,
+                        runningKinds().heap(),
+                        drain(),
+                        context.properties().cluster().minimumInstances(),
+                        System::nanoTime),
+                OutageDrain.INTERVAL));
         joined = Optional.of(new Joined(barrier, turns, overview));
     }
 
@@ -199,7 +210,11 @@ final class WorkerEngine
     private void reconcileJobs(KindClient<?> jobs) {
         MemberKinds members = new MemberKinds(member().getCluster());
         Runnable reconciler = new DelegatingErrorHandlingRunnable(
-                new JobReconciler(jobs.workers(), jobs.kind().jobNames(), members::jobsByMember, clock),
+                new JobReconciler(
+                        jobs.workers(),
+                        jobs.kind().jobNames(),
+                        members::jobsByMember,
+                        () -> Instant.ofEpochMilli(instances().clusterTime())),
                 context.failures().of("jobs"));
         if (instances().gate().isOpen()) {
             reconciler.run(); // so that an ApplicationRunner finds the jobs

@@ -1,9 +1,11 @@
 package dev.dispatch.engine.call;
 
-import dev.dispatch.engine.cluster.Gate;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxWriter;
+import dev.dispatch.engine.registry.HeapBudget;
+import dev.dispatch.engine.registry.HeapLimit;
 import dev.dispatch.engine.registry.PageRequest;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
@@ -18,14 +20,18 @@ import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.RosterNews;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import dev.dispatch.engine.store.StoreReader;
 import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +40,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KindClient<S> implements OutboxRelay.Kind {
 
-    /**
-     * The parts of an instance that the clients of all kinds share.
-     *
-     * @param reserveHeap throws unless a number of bytes fits into the heaps
-     */
+    /** The parts of an instance that the clients of all kinds share. */
     public record Context(
             Optional<WorkerStore> store,
-            LongConsumer reserveHeap,
+            HeapBudget heap,
             Acknowledgments acknowledgments,
             FollowUpForwarder followUps) {}
 
@@ -50,7 +52,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     private final KindWorkers<S> workers;
 
     private volatile @Nullable Context context;
-    private volatile @Nullable Gate gate;
+    private volatile @Nullable Instances instances;
     private volatile @Nullable WorkerPager pager;
 
     /** Creates a client whose calls fail until {@link #open}. */
@@ -63,14 +65,14 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     public void open(RosterClient client, Context shared) {
         Optional<WorkerStore> store = shared.store();
         context = shared;
-        gate = client.gate();
+        instances = client.instances();
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
         rosters.open(
                 store.map(opened -> opened.durableCalls(kind.name(), client)).orElse(client),
                 new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new),
-                shared.reserveHeap(),
+                bytes -> shared.heap().reserve(bytes, CurrentTurn.isPresent() ? HeapLimit.TURNS : HeapLimit.CALLS),
                 client.gate());
     }
 
@@ -107,6 +109,14 @@ public final class KindClient<S> implements OutboxRelay.Kind {
         return rosters;
     }
 
+    /** See {@link StoreReader#findBodies}; empty without a store. */
+    public Map<UUID, byte[]> storedBodies(List<UUID> messages) {
+        return Objects.requireNonNull(context)
+                .store()
+                .map(store -> store.reader().findBodies(messages))
+                .orElse(Map.of());
+    }
+
     /** See {@link StateUpdater#edit}. */
     public WorkerRoster.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
         return workers.updater.edit(worker, json);
@@ -125,12 +135,22 @@ public final class KindClient<S> implements OutboxRelay.Kind {
 
     @Override
     public boolean isWritable() {
-        return Objects.requireNonNull(gate).isOpen();
+        return Objects.requireNonNull(instances).gate().isOpen();
+    }
+
+    @Override
+    public long clusterTime() {
+        return Objects.requireNonNull(instances).clusterTime();
     }
 
     @Override
     public int maxMessages() {
         return kind.settings().maxMessages();
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        return Objects.requireNonNull(context).heap().reserveForOutbox(bytes);
     }
 
     @Override

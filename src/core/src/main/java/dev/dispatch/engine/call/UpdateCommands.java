@@ -1,6 +1,7 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.ProcessedCommands;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.WorkerEntry;
@@ -21,11 +22,15 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
 
     /** The command that gives a worker a new state. It fails if the worker has changed since this snapshot. */
     WorkerCommand.UpdateWorker forState(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+        return forState(UUID.randomUUID(), worker, before, state, json);
+    }
+
+    private WorkerCommand.UpdateWorker forState(UUID id, WorkerSnapshot worker, Deadline before, S state, byte[] json) {
         WorkerEntry entry = WorkerEntry.of(worker);
         boolean isEqual =
                 (entry.isFailing() || entry.crashes() > 0) && kind.codec().isEqual(state, entry.state());
         return command(
-                worker, json, isEqual, kind.timing(state).afterUpdate(before, entry.lastDueAt(), clock.millis()));
+                id, worker, json, isEqual, kind.timing(state).afterUpdate(before, entry.lastDueAt(), clock.millis()));
     }
 
     /**
@@ -35,10 +40,15 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
     WorkerCommand.UpdateWorker forOutboxRow(WorkerSnapshot worker, NewWorker row) {
         byte[] json = row.state();
         try {
-            return forState(worker, deadline(worker), kind.codec().read(json).state(), json);
+            return forState(
+                    ProcessedCommands.NO_ID,
+                    worker,
+                    deadline(worker),
+                    kind.codec().read(json).state(),
+                    json);
         } catch (RuntimeException e) {
             log.debug("{} ({}) gets the deadline of a new worker", worker.name(), kind.name(), e);
-            return command(worker, json, false, row.next());
+            return command(ProcessedCommands.NO_ID, worker, json, false, row.next());
         }
     }
 
@@ -65,9 +75,10 @@ record UpdateCommands<S>(WorkerKind<S> kind, InstantSource clock) {
         }
     }
 
-    private WorkerCommand.UpdateWorker command(WorkerSnapshot worker, byte[] json, boolean isEqual, Deadline next) {
+    private WorkerCommand.UpdateWorker command(
+            UUID id, WorkerSnapshot worker, byte[] json, boolean isEqual, Deadline next) {
         return new WorkerCommand.UpdateWorker(
-                UUID.randomUUID(),
+                id,
                 worker.name(),
                 worker.enlistedAt(),
                 WorkerEntry.of(worker).revision(),

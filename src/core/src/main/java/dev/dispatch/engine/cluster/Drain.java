@@ -55,6 +55,7 @@ public class Drain implements DisposableBean {
     // Promotions have their own thread, because a step can wait long for a member that a split has cut off
     private final ThreadPoolTaskScheduler promotions;
     private @Nullable Future<?> steps;
+    private boolean isTemporary;
     private volatile BooleanSupplier isIdle = () -> true;
     private volatile boolean requested;
     private volatile boolean isDeferred;
@@ -186,10 +187,33 @@ public class Drain implements DisposableBean {
     @EventListener
     synchronized void on(InstanceEvent.DrainRequested request) {
         requested = request.drain();
+        isTemporary = false;
         if (!request.drain()) {
             isDeferred = false;
         }
         beginSteps();
+    }
+
+    /** Begins a drain that this instance has decided on. Returns false if the instance is not active or is needed, or if somebody has asked for a drain. */
+    public boolean drainTemporarily() {
+        if (requested
+                || instances.self().state() != State.ACTIVE
+                || !instances.control().reserveDrain(instances.self().id())) {
+            return false;
+        }
+        synchronized (this) {
+            isTemporary = !requested;
+            requested = true;
+            beginSteps();
+            return isTemporary;
+        }
+    }
+
+    /** Undoes {@link #drainTemporarily}, unless an operator has asked for a drain since. */
+    public synchronized void endTemporaryDrain() {
+        if (isTemporary) {
+            on(new InstanceEvent.DrainRequested(false));
+        }
     }
 
     private synchronized void beginSteps() {

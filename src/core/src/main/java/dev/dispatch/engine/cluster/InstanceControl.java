@@ -33,7 +33,7 @@ public final class InstanceControl {
      * @throws DrainRefusedException if too few active instances would remain
      */
     public void setDrained(Instance instance, boolean drained) {
-        if (drained && instance.state() == Instance.State.ACTIVE && !reserve(instance.id(), minimum)) {
+        if (drained && instance.state() == Instance.State.ACTIVE && !reserveDrain(instance.id())) {
             String reason = minimum == 1
                     ? Terms.of("it is the last active instance")
                     : Terms.of("dispatch.cluster.minimum-instances=%d instances must stay active")
@@ -59,6 +59,10 @@ public final class InstanceControl {
     public boolean reserveShutdown(UUID id) {
         return reserve(id, 1)
                 || instances.successors(id).stream().anyMatch(successor -> successor.state() != Instance.State.ACTIVE);
+    }
+
+    boolean reserveDrain(UUID id) {
+        return reserve(id, minimum);
     }
 
     private boolean reserve(UUID id, int remaining) {

@@ -21,6 +21,7 @@ public final class ConsoleTypes {
                 recordType("dispatch.latest-dead-letters", MailQueries.Latest.class),
                 recordType("dispatch.dead-letter-key", MailQueries.SortKey.class),
                 recordType("dispatch.find-messages", MailQueries.FindMessages.class),
+                recordType("dispatch.find-retriable", MailQueries.FindRetriable.class),
                 recordType("dispatch.messages", MailQueries.Messages.class),
                 recordType("dispatch.find-recipients", MailQueries.FindRecipients.class),
                 recordType("dispatch.recipients", MailQueries.Recipients.class),

@@ -1,16 +1,20 @@
 package dev.dispatch.engine.console;
 
+import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.console.MailQueries.Latest;
 import dev.dispatch.engine.console.MailQueries.Recipient;
 import dev.dispatch.engine.console.MailQueries.Recipients;
 import dev.dispatch.engine.console.MailQueries.SortKey;
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.engine.roster.application.MailOperations;
 import dev.dispatch.engine.roster.application.MessageSelection;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,14 +23,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads and changes the messages of a kind across its rosters. */
-record MailClient(RosterAccess rosters) {
-    /** Bounds the size of a command, which may carry an initial state for each name. */
-    static final int NAMES_PER_COMMAND = 100;
+/**
+ * Reads and changes the messages of a kind across its rosters.
+ *
+ * @param storedBodies finds the bodies that rosters have left to the store
+ * @param batchSize how many messages one command may carry
+ */
+record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> storedBodies, int batchSize) {
+    private static final long BATCH_BYTES = 4 << 20;
+    private static final int MAX_BATCH_SIZE = 500;
+    private static final Logger log = LoggerFactory.getLogger(MailClient.class);
+
+    MailClient(KindClient<?> kind) {
+        this(kind.rosters(), kind::storedBodies, (int) Math.min(
+                MAX_BATCH_SIZE,
+                1 + BATCH_BYTES / kind.kind().settings().maxState().toBytes()));
+    }
 
     /** {@code latestAt} is when the latest of all selected dead letters became one. */
     record DeadLetters(List<Envelope> page, long total, long latestAt) {}
@@ -50,9 +67,26 @@ record MailClient(RosterAccess rosters) {
     }
 
     private List<Envelope> fetch(MessageSelection selection) {
-        return query(selection, new MailQueries.FindMessages(selection)).values().stream()
+        List<Envelope> page = query(selection, new MailQueries.FindMessages(selection)).values().stream()
                 .flatMap(part -> part.all().stream())
                 .sorted(Comparator.comparing(SortKey::of, SortKey.LATEST_FIRST))
+                .toList();
+        try {
+            return withBodies(page);
+        } catch (WorkersUnavailableException e) {
+            log.debug("Listing dead letters without their bodies, because the store is away", e);
+            return page;
+        }
+    }
+
+    private List<Envelope> withBodies(List<Envelope> letters) {
+        Map<UUID, byte[]> bodies = storedBodies.apply(letters.stream()
+                .filter(each -> !each.message().hasBody())
+                .map(Envelope::id)
+                .toList());
+        return letters.stream()
+                .map(each -> each.withBody(
+                        bodies.getOrDefault(each.id(), each.message().body())))
                 .toList();
     }
 
@@ -63,53 +97,67 @@ record MailClient(RosterAccess rosters) {
                 .collect(Collectors.toMap(Recipient::name, Recipient::messages));
     }
 
-    /** {@code initial} gives the worker to create for a name that has none, and {@code limit} is the size of a mailbox. */
+    /**
+     * Lists the messages first, so one that fails again is not retried twice.
+     *
+     * @param initial gives the worker to create for a name that has none
+     * @param limit the size of a mailbox
+     */
     Outcome retry(MessageSelection selection, Function<String, Optional<NewWorker>> initial, int limit) {
-        return change(selection, (part, recipients) -> {
-            List<NewWorker> created = recipients.stream()
-                    .filter(each -> !each.hasWorker())
-                    .flatMap(each -> initial.apply(each.name()).stream())
-                    .toList();
-            created.forEach(worker -> rosters.reserve(WorkerRoster.heapBytes(worker.name(), worker.state())));
-            return new MailCommand.Retry(UUID.randomUUID(), part, created, limit, System.currentTimeMillis());
-        });
+        int selected = 0;
+        int retried = 0;
+        for (Map.Entry<Integer, Latest> roster : query(selection, new MailQueries.FindRetriable(selection, limit))
+                .entrySet()) {
+            List<UUID> ids = roster.getValue().keys().stream().map(SortKey::id).toList();
+            selected += roster.getValue().total();
+            for (int from = 0; from < ids.size(); from += batchSize) {
+                Set<UUID> batch = Set.copyOf(ids.subList(from, Math.min(ids.size(), from + batchSize)));
+                retried += retryBatch(roster.getKey(), selection.withIds(batch), initial, limit);
+            }
+        }
+        return new Outcome(retried, selected - retried);
+    }
+
+    private int retryBatch(int key, MessageSelection batch, Function<String, Optional<NewWorker>> initial, int limit) {
+        List<Envelope> letters = rosters.query(Set.of(key), new MailQueries.FindMessages(batch)).values().stream()
+                .flatMap(part -> part.all().stream())
+                .sorted(MailOperations.BY_ARRIVAL)
+                .toList();
+        List<Message> messages = withBodies(letters).stream()
+                .map(Envelope::message)
+                .filter(Message::hasBody)
+                .toList();
+        rosters.reserve(Math.max(
+                0,
+                messages.stream().mapToLong(each -> each.body().length).sum()
+                        - letters.stream()
+                                .mapToLong(each -> each.message().body().length)
+                                .sum()));
+        List<NewWorker> created = rosters.query(Set.of(key), new MailQueries.FindRecipients(batch)).values().stream()
+                .flatMap(part -> part.all().stream())
+                .filter(each -> !each.hasWorker())
+                .flatMap(each -> initial.apply(each.name()).stream())
+                .toList();
+        created.forEach(worker -> rosters.reserve(WorkerRoster.heapBytes(worker.name(), worker.state())));
+        return rosters.sum(Map.of(
+                key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit, System.currentTimeMillis())));
     }
 
     Outcome discard(MessageSelection selection) {
-        return change(
-                selection,
-                (part, recipients) -> new MailCommand.Discard(UUID.randomUUID(), part, System.currentTimeMillis()));
-    }
-
-    /**
-     * Sends each name in exactly one command. So the messages of a worker keep their order, and a retried message that fails again is not
-     * retried twice.
-     */
-    private Outcome change(
-            MessageSelection selection, BiFunction<MessageSelection, List<Recipient>, MailCommand> command) {
-        Map<Integer, Recipients> byRoster = recipients(selection);
-        int mostNames = byRoster.values().stream()
-                .mapToInt(part -> part.all().size())
-                .max()
-                .orElse(0);
+        Map<Integer, MailCommand> commands = new HashMap<>();
         int selected = 0;
-        int changed = 0;
-        for (int from = 0; from < mostNames; from += NAMES_PER_COMMAND) {
-            Map<Integer, MailCommand> commands = new HashMap<>();
-            for (Map.Entry<Integer, Recipients> roster : byRoster.entrySet()) {
-                List<Recipient> batch = roster.getValue().all().stream()
-                        .skip(from)
-                        .limit(NAMES_PER_COMMAND)
-                        .toList();
-                if (!batch.isEmpty()) {
-                    List<String> names = batch.stream().map(Recipient::name).toList();
-                    commands.put(roster.getKey(), command.apply(selection.withNames(names), batch));
-                    selected += batch.stream().mapToInt(Recipient::messages).sum();
-                }
+        for (Map.Entry<Integer, Recipients> roster : recipients(selection).entrySet()) {
+            List<Recipient> all = roster.getValue().all();
+            if (!all.isEmpty()) {
+                MessageSelection part =
+                        selection.withNames(all.stream().map(Recipient::name).toList());
+                commands.put(
+                        roster.getKey(), new MailCommand.Discard(UUID.randomUUID(), part, System.currentTimeMillis()));
+                selected += all.stream().mapToInt(Recipient::messages).sum();
             }
-            changed += rosters.sum(commands);
         }
-        return new Outcome(changed, Math.max(0, selected - changed));
+        int discarded = commands.isEmpty() ? 0 : rosters.sum(commands);
+        return new Outcome(discarded, Math.max(0, selected - discarded));
     }
 
     private Map<Integer, Recipients> recipients(MessageSelection selection) {

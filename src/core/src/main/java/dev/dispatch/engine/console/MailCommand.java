@@ -1,5 +1,6 @@
 package dev.dispatch.engine.console;
 
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.application.MessageSelection;
 import dev.dispatch.engine.roster.application.NewWorker;
@@ -10,28 +11,42 @@ import java.util.function.Predicate;
 
 /** An operator's change of messages. It answers how many it has changed, and is idempotent for each command id. */
 interface MailCommand extends WorkerCommand<Integer> {
-    /** Must select by names, because a search may match other names on a backup with another JDK. */
-    MessageSelection selection();
 
-    @Override
-    default Predicate<String> affectedNames() {
-        return selection().workers().selectsName();
-    }
-
-    record Retry(UUID command, MessageSelection selection, List<NewWorker> initial, int limit, long now)
+    record Retry(UUID command, List<Message> messages, List<NewWorker> initial, int limit, long now)
             implements MailCommand {
+        @Override
+        public Retry at(long ownerTime) {
+            return new Retry(command, messages, initial, limit, ownerTime);
+        }
+
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands()
-                    .once(command, now, () -> roster.mailOperations().retry(selection, initial, limit, now));
+                    .once(command, () -> roster.mailOperations().retry(messages, initial, limit, now));
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return name -> messages.stream().anyMatch(message -> message.name().equals(name));
         }
     }
 
+    /** Must select by names, because a search may match other names on a backup with another JDK. */
     record Discard(UUID command, MessageSelection selection, long now) implements MailCommand {
+        @Override
+        public Discard at(long ownerTime) {
+            return new Discard(command, selection, ownerTime);
+        }
+
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands()
-                    .once(command, now, () -> roster.mailOperations().discard(selection, now));
+                    .once(command, () -> roster.mailOperations().discard(selection, now));
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return selection.workers().selectsName();
         }
     }
 }

@@ -7,9 +7,12 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.MailOperations;
 import dev.dispatch.engine.roster.application.MessageSelection;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +72,27 @@ final class MailQueries {
         @Override
         public Messages run(Roster roster) {
             return new Messages(mailOf(roster).select(selection).toList());
+        }
+    }
+
+    /** Lists the selected messages in the order of their arrival, without their bodies. Leaves out the dead letters that exceed a mailbox. */
+    record FindRetriable(MessageSelection selection, int limit) implements RosterQuery<Latest> {
+        @Override
+        public Latest run(Roster roster) {
+            List<Envelope> all = mailOf(roster)
+                    .select(selection)
+                    .sorted(MailOperations.BY_ARRIVAL)
+                    .toList();
+            Map<String, Integer> added = new HashMap<>();
+            List<SortKey> fitting = new ArrayList<>();
+            for (Envelope each : all) {
+                if (!each.isDead()
+                        || mailOf(roster).mailbox(each.name()).size() + added.merge(each.name(), 1, Integer::sum)
+                                <= limit) {
+                    fitting.add(SortKey.of(each));
+                }
+            }
+            return new Latest(all.size(), fitting);
         }
     }
 

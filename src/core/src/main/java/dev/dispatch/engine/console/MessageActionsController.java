@@ -50,7 +50,7 @@ record MessageActionsController(KindLookup kinds) {
                     "This instance has no Receiver bean %s. Retry at an instance that has the bean"
                             .formatted(kind.name()));
         }
-        MailClient mail = new MailClient(client.rosters());
+        MailClient mail = new MailClient(client);
         return audited(
                 request,
                 "retried",
@@ -62,7 +62,7 @@ record MessageActionsController(KindLookup kinds) {
     }
 
     ServerResponse discard(ServerRequest request) throws IOException {
-        MailClient mail = new MailClient(kinds.of(request).rosters());
+        MailClient mail = new MailClient(kinds.of(request));
         MessageSelection selection = selection(request);
         return audited(request, "discarded", selection, () -> mail.discard(selection));
     }

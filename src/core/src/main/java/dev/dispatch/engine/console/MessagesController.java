@@ -67,7 +67,7 @@ record MessagesController(KindLookup kinds) {
                 ? WorkerSelection.matching(page.search())
                 : WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
         MailClient.DeadLetters found =
-                new MailClient(kind.rosters()).deadLetters(MessageSelection.deadLetters(workers), offset, page.size());
+                new MailClient(kind).deadLetters(MessageSelection.deadLetters(workers), offset, page.size());
         List<MessageResource> content = found.page().stream()
                 .map(each -> MessageResource.of(each, Status.DEAD))
                 .toList();

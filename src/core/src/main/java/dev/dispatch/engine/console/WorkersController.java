@@ -74,7 +74,7 @@ record WorkersController(
 
     private List<WorkerResource> resources(KindClient<?> kind, List<LocatedWorker> workers) {
         List<String> names = workers.stream().map(each -> each.worker().name()).toList();
-        Map<String, Integer> messages = new MailClient(kind.rosters()).mailboxSizes(names);
+        Map<String, Integer> messages = new MailClient(kind).mailboxSizes(names);
         return workers.stream()
                 .map(each -> WorkerResource.of(
                         each.worker(),

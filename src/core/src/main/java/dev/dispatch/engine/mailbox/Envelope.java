@@ -51,6 +51,10 @@ public record Envelope(
         return new Envelope(message, position, other, dueAt, attempts, failingSince, failure);
     }
 
+    public Envelope withBody(byte[] body) {
+        return new Envelope(message.withBody(body), position, status, dueAt, attempts, failingSince, failure);
+    }
+
     /** Counts a failed attempt. */
     public Envelope failed(String reason, long retryAt, long now) {
         return new Envelope(

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +30,13 @@ public final class Mailboxes {
     private long lastPosition;
 
     private long bytes;
+    private long deadBytes;
 
     /** Adds a dead letter, or adds a message to the end of its mailbox. Its id must not be {@linkplain #contains present}. */
     public void add(Envelope envelope) {
         if (envelope.isDead()) {
             deadLetters.put(envelope.id(), envelope);
+            deadBytes += envelope.heapBytes();
         } else {
             Deque<Envelope> mailbox = byName.computeIfAbsent(envelope.name(), name -> new ArrayDeque<>(2));
             if (mailbox.isEmpty()) {
@@ -50,6 +53,7 @@ public final class Mailboxes {
     public void remove(Envelope envelope) {
         if (envelope.isDead()) {
             deadLetters.remove(envelope.id());
+            deadBytes -= envelope.heapBytes();
         } else {
             Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
             countFirst(mailbox.getFirst(), -1);
@@ -73,6 +77,20 @@ public final class Mailboxes {
         Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(envelope.name()));
         bytes += envelope.heapBytes() - mailbox.removeFirst().heapBytes();
         mailbox.addFirst(envelope);
+    }
+
+    /** Gives each message of a mailbox another {@link Envelope#dueAt}. */
+    public void reschedule(String name, ToLongFunction<Envelope> dueAt) {
+        Deque<Envelope> mailbox = Objects.requireNonNull(byName.get(name));
+        for (int left = mailbox.size(); left > 0; left--) {
+            Envelope envelope = mailbox.removeFirst();
+            mailbox.add(envelope.postponed(envelope.failure(), dueAt.applyAsLong(envelope)));
+        }
+    }
+
+    /** A view of the names that have a mailbox. */
+    public Set<String> names() {
+        return Collections.unmodifiableSet(byName.keySet());
     }
 
     /** The message that a worker handles now or next; null if it has none. */
@@ -101,6 +119,15 @@ public final class Mailboxes {
         return deadLetters.get(id);
     }
 
+    /** Forgets the body of a dead letter, because the store has that body. Does nothing for any other message. */
+    public void dropBody(UUID id) {
+        Envelope letter = deadLetters.get(id);
+        if (letter != null) {
+            remove(letter);
+            add(letter.withBody(new byte[0]));
+        }
+    }
+
     public Collection<Envelope> deadLetters() {
         return Collections.unmodifiableCollection(deadLetters.values());
     }
@@ -125,5 +152,10 @@ public final class Mailboxes {
 
     public long heapBytes() {
         return bytes;
+    }
+
+    /** The part of {@link #heapBytes} that dead letters use. */
+    public long deadLetterBytes() {
+        return deadBytes;
     }
 }

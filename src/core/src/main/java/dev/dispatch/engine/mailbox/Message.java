@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of the receiving worker
  * @param type tells the receiver which class to read from the body
- * @param body JSON; a roster never decodes it
+ * @param body JSON; a roster never decodes it. Empty for a dead letter whose body is only in the store
  * @param key the idempotency key; null if there is none
  * @param sentAt in epoch milliseconds
  * @param trace the trace context of the sender; null if there is none
@@ -25,7 +25,7 @@ public record Message(
         @Nullable String trace,
         @Nullable Caller caller) {
 
-    private static final int FIXED_BYTES = 350;
+    public static final int FIXED_BYTES = 350;
 
     /** A thread that waits for a reply. The ticket identifies it in its process. */
     public record Caller(UUID process, long ticket) {}
@@ -38,6 +38,14 @@ public record Message(
                 + body.length
                 + (key == null ? 0 : key.length())
                 + (trace == null ? 0 : trace.length());
+    }
+
+    public boolean hasBody() {
+        return body.length > 0;
+    }
+
+    Message withBody(byte[] other) {
+        return new Message(id, name, type, other, key, sentAt, trace, caller);
     }
 
     Message withoutCaller() {

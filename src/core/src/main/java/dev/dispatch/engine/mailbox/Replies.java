@@ -46,6 +46,11 @@ public final class Replies {
         }
     }
 
+    public void shift(long millis) {
+        byMessage.replaceAll((id, old) ->
+                new Reply(id, old.name(), old.caller(), old.token(), old.state(), old.failure(), old.at() + millis));
+    }
+
     /** {@link Long#MAX_VALUE} without replies. */
     public long nextExpiry() {
         long retention = bytes > MAX_BYTES ? MIN_RETENTION_MILLIS : RETENTION_MILLIS;

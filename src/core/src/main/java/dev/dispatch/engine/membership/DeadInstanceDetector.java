@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -17,25 +18,35 @@ import java.util.function.LongPredicate;
  * Tells from the heartbeats in the database which instances are dead, so that no side waits for them. It does not remove members from the
  * view; Hazelcast does that. Not thread-safe.
  *
- * <p>An instance is dead if it has stopped gracefully, if its process is known to be gone, or if its heartbeat has timed out.
+ * <p>An instance is dead if it has stopped gracefully, if its process is known to be gone, or if its heartbeat has timed out. Only the steady
+ * clock of this instance measures that. The time in a heartbeat is just a number that changes, because the clock of the database can step.
  */
 final class DeadInstanceDetector {
-    /** A heartbeat times out at this age, provided that this instance has watched it for {@link #MIN_OBSERVATION}. */
+    /** How long this instance must see a heartbeat stand still. */
     static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /**
-     * How long this instance must see a heartbeat stand still. The age alone proves nothing, because all heartbeats are old after an outage.
-     * A live instance writes again within 6 s: the timeout of a statement, and one interval.
-     */
+    /** Well above the 6 s within which a live instance writes again: the timeout of a statement, and one interval. */
     static final Duration MIN_OBSERVATION = Duration.ofSeconds(10);
 
     /** A heartbeat that is younger outweighs all signs that its process is gone, because two hosts can have the same name or private address. */
-    private static final long RECENT_MILLIS = 2_000;
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Silence(long seenAt, long since) {}
+    /**
+     * What this instance has seen of a heartbeat. The times are its own {@code nanoTime}.
+     *
+     * @param value the content of the last heartbeat
+     * @param timeoutFrom when it last changed, or its instance was last a member
+     */
+    record Pulse(long value, long firstReadAt, long changedAt, long timeoutFrom, boolean hasChanged) {
+        private Pulse next(long latest, boolean isMember, long now) {
+            return latest != value
+                    ? new Pulse(latest, firstReadAt, now, now, true)
+                    : new Pulse(value, firstReadAt, changedAt, isMember ? now : timeoutFrom, hasChanged);
+        }
+    }
 
     private final LongPredicate isRunning;
-    private Map<UUID, Silence> silences = Map.of();
+    private final Map<UUID, Pulse> pulses = new HashMap<>();
 
     /** The processes whose rows the database may have lost, each with the time when that was noticed. */
     private final Map<UUID, Long> lostRows = new HashMap<>();
@@ -46,8 +57,13 @@ final class DeadInstanceDetector {
     }
 
     /** Begins anew: while the database was away, no instance could write a heartbeat. */
-    void reset() {
-        silences = Map.of();
+    void reset(long now) {
+        pulses.replaceAll((process, old) -> new Pulse(old.value(), old.firstReadAt(), now, now, old.hasChanged()));
+    }
+
+    /** As of the last {@link #findDead}, by process. */
+    Map<UUID, Pulse> pulses() {
+        return Map.copyOf(pulses);
     }
 
     /** Notes that the database may have lost the rows of these processes. For a while, a missing row then does not mean a graceful stop. */
@@ -69,26 +85,27 @@ final class DeadInstanceDetector {
      * never time out, because these instances may only lack the database.
      */
     Set<UUID> findDead(List<InstanceRow> rows, InstanceRow self, Set<UUID> members, long now) {
-        Map<UUID, Silence> next = new HashMap<>();
+        pulses.keySet().retainAll(rows.stream().map(InstanceRow::process).toList());
+        for (InstanceRow row : rows) {
+            pulses.merge(
+                    row.process(),
+                    new Pulse(row.seenAt(), now, now, now, false),
+                    (before, first) -> before.next(row.seenAt(), members.contains(row.process()), now));
+        }
         Set<UUID> dead = new HashSet<>();
         for (InstanceRow row : rows) {
-            Silence before = members.contains(row.process()) ? null : silences.get(row.process());
-            Silence silence =
-                    before != null && before.seenAt() == row.seenAt() ? before : new Silence(row.seenAt(), now);
-            next.put(row.process(), silence);
-            long watched = TimeUnit.NANOSECONDS.toMillis(now - silence.since());
-            long age = self.seenAt() - row.seenAt();
-            boolean hasMissedHeartbeats = age >= RECENT_MILLIS;
-            // The age is too low if the clock of the database was set back
-            if ((watched >= MIN_OBSERVATION.toMillis() && Math.max(age, watched) >= TIMEOUT.toMillis())
-                    || (hasMissedHeartbeats
-                            && (hasExitedOnThisHost(row.identity(), self.identity())
-                                    || rows.stream().anyMatch(other -> hasTakenAddress(other, row))))) {
+            boolean isGone = now - pulse(row).changedAt() >= RECENT_NANOS
+                    && (hasExitedOnThisHost(row.identity(), self.identity())
+                            || rows.stream().anyMatch(other -> hasTakenAddress(other, row)));
+            if (isGone || now - pulse(row).timeoutFrom() >= TIMEOUT.toNanos()) {
                 dead.add(row.process());
             }
         }
-        silences = next;
         return dead;
+    }
+
+    private Pulse pulse(InstanceRow row) {
+        return Objects.requireNonNull(pulses.get(row.process()));
     }
 
     private boolean hasExitedOnThisHost(Identity other, Identity self) {
@@ -96,12 +113,12 @@ final class DeadInstanceDetector {
     }
 
     /** Whether a later instance listens where another one did. Two that have run side by side are on different networks. */
-    private static boolean hasTakenAddress(InstanceRow later, InstanceRow row) {
+    private boolean hasTakenAddress(InstanceRow later, InstanceRow row) {
         InetSocketAddress address = row.address();
         return address != null
                 && address.equals(later.address())
-                && later.startedAt() > row.startedAt()
-                && row.seenAt() - later.startedAt() < RECENT_MILLIS
+                && pulse(later).changedAt() - pulse(row).changedAt() > 0
+                && pulse(row).changedAt() - pulse(later).firstReadAt() < RECENT_NANOS
                 && (!address.getAddress().isLoopbackAddress()
                         || later.identity().host().equals(row.identity().host()));
     }

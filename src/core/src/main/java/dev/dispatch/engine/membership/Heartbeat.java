@@ -10,6 +10,7 @@ import dev.dispatch.engine.store.MemberList;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -51,6 +52,7 @@ public final class Heartbeat {
 
     private volatile @Nullable MembershipSnapshot latest;
     private volatile OptionalLong failedAt = OptionalLong.empty();
+    private volatile boolean hasSeenCrash;
     private volatile @Nullable String secret;
     private volatile List<String> hosts = List.of();
     private volatile @Nullable InetSocketAddress address;
@@ -82,6 +84,11 @@ public final class Heartbeat {
     /** The servers of the database, once there is a secret. */
     List<String> hosts() {
         return hosts;
+    }
+
+    /** Whether this instance has ever found the row of a dead instance of its cluster. A graceful stop leaves none. */
+    public boolean hasSeenCrash() {
+        return hasSeenCrash;
     }
 
     public void listenAt(InetSocketAddress listening) {
@@ -124,13 +131,24 @@ public final class Heartbeat {
         long answersSince = detectOutage(list, mine, now);
         answeredAt = now;
         Set<UUID> dead = new HashSet<>(detector.findDead(all, mine, members, now));
+        if (!Collections.disjoint(dead, rows.keySet())) {
+            hasSeenCrash = true;
+        }
         dead.addAll(detector.findStopped(list.processes(), rows.keySet(), now));
 
         CompetingClusters competitors = new CompetingClusters(clusters, all, dead);
         competitors.evictDead(mine, table);
         deleteLeftovers(all, reports.keySet(), row -> dead.contains(row.process()) && !competitors.isListed(row));
         return new MembershipSnapshot(
-                self.process(), start, answersSince, list, rows, reports, dead, competitors.aheadOf(mine));
+                self.process(),
+                start,
+                answersSince,
+                list,
+                rows,
+                detector.pulses(),
+                reports,
+                dead,
+                competitors.aheadOf(mine));
     }
 
     /** Deletes what crashed instances have left behind: their rows first, and their reports in a later heartbeat. */
@@ -153,7 +171,7 @@ public final class Heartbeat {
             detector.expectRows(last.rows().keySet(), now);
         }
         if (failedAt.isPresent() || now - answeredAt > MAX_GAP.toNanos()) {
-            detector.reset();
+            detector.reset(now);
             return now;
         }
         return last.answersSince();

@@ -72,6 +72,11 @@ public final class MembershipService implements MemberConfigCustomizer {
         return directory;
     }
 
+    /** See {@link Heartbeat#hasSeenCrash}. */
+    public boolean hasSeenCrash() {
+        return heartbeat.hasSeenCrash();
+    }
+
     @Override
     public void customize(Config config) {
         config.getMemberAttributeConfig()

@@ -2,6 +2,7 @@ package dev.dispatch.engine.membership;
 
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.MemberList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,11 +24,12 @@ record MembershipSnapshot(
         long answersSince,
         MemberList list,
         Map<UUID, InstanceRow> rows,
+        Map<UUID, DeadInstanceDetector.Pulse> pulses,
         Map<UUID, MemberList> reports,
         Set<UUID> dead,
         List<InstanceRow> competitors) {
 
-    private static final long MISSED_HEARTBEATS_MILLIS = 3_000;
+    private static final Duration MISSED_HEARTBEATS = Duration.ofSeconds(3);
 
     /** The last heartbeat of a process, by the clock of the database; 0 if it is unknown. */
     long seenAt(UUID process) {
@@ -37,7 +39,14 @@ record MembershipSnapshot(
 
     /** Whether a process has missed some heartbeats. */
     boolean hasMissedHeartbeats(UUID process) {
-        return seenAt(self) - seenAt(process) > MISSED_HEARTBEATS_MILLIS;
+        DeadInstanceDetector.Pulse pulse = pulses.get(process);
+        return pulse == null || readAt - pulse.changedAt() > MISSED_HEARTBEATS.toNanos();
+    }
+
+    /** Whether this instance has ever seen the heartbeat of a process change. */
+    boolean wasSeenAlive(UUID process) {
+        DeadInstanceDetector.Pulse pulse = pulses.get(process);
+        return pulse != null && pulse.hasChanged();
     }
 
     /** The view that a process has reported in the epoch of the list; empty if there is none. */

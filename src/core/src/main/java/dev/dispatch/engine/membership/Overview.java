@@ -87,7 +87,8 @@ public final class Overview {
             long lagMillis,
             int rejected,
             @Nullable String failure,
-            @Nullable String outage) {
+            @Nullable String outage,
+            boolean thinned) {
         static StoreLag of(StoreStatus status) {
             return new StoreLag(
                     status.isSafe(),
@@ -95,7 +96,8 @@ public final class Overview {
                     status.oldestUnsaved().toMillis(),
                     status.rejected(),
                     status.failure(),
-                    status.outage());
+                    status.outage(),
+                    status.thinsOutTurns());
         }
     }
 
@@ -167,10 +169,12 @@ public final class Overview {
                         .toList());
     }
 
-    /** Says why this instance may not act, or else that it misses the others; null if all is well. Asks no other instance. */
+    /** Says why this instance may not act, or else that it lacks memory or misses the others; null if all is well. Asks no other instance. */
     public @Nullable String warning() {
         String trouble = instances.gate().closedReason();
-        return trouble != null ? trouble : alone.warning();
+        return trouble != null
+                ? trouble
+                : store.map(opened -> opened.status().heapShortage()).orElse(alone.warning());
     }
 
     private CompletableFuture<Optional<Answer>> ask(Member member) {

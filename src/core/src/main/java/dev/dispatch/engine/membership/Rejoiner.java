@@ -56,8 +56,7 @@ final class Rejoiner {
      * attempt leaves the present cluster, so attempts would only separate the new instances from each other.
      */
     private static boolean mayAnswer(MembershipSnapshot snapshot, UUID process) {
-        InstanceRow own = Objects.requireNonNull(snapshot.rows().get(snapshot.self()));
-        return snapshot.seenAt(process) >= own.startedAt() && !snapshot.hasOlderVersion(process);
+        return snapshot.wasSeenAlive(process) && !snapshot.hasOlderVersion(process);
     }
 
     private void rejoin(MembershipSnapshot snapshot) {

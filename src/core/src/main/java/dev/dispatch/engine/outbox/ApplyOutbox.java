@@ -13,7 +13,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies rows of the outbox, and answers the ordinal of a {@link Result} for each; see {@link WorkerRoster#applyOutboxRow}. */
-public record ApplyOutbox(Mark from, List<Change> changes, long now) implements WorkerCommand<long[]> {
+public record ApplyOutbox(Mark from, List<Change> changes, long now, long clusterTime)
+        implements WorkerCommand<long[]> {
 
     /** Any answer of a command. */
     public static final int ANY = -1;
@@ -32,13 +33,14 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now) implements 
      *     a command keeps the order
      * @param command null if the sender cannot apply the row, which then waits
      * @param expected the answer of the command if the row is done
+     * @param releasesWorker whether the worker takes turns while this row waits, because the row waits for room
      */
     public record Change(
             OutboxReceipt row,
             @Nullable OutboxReceipt previous,
             @Nullable RosterCommand<Integer> command,
             int expected,
-            boolean isMessage,
+            boolean releasesWorker,
             boolean isFollowed) {
 
         private boolean tryOn(WorkerRoster roster) {
@@ -48,6 +50,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now) implements 
 
     @Override
     public long[] run(WorkerRoster roster) {
+        roster.setTime(now, clusterTime);
         long[] results = new long[changes.size()];
         // A row that commits late can wait before applied ones, so the check of the previous row is not enough
         Set<String> blocked = new HashSet<>();
@@ -69,7 +72,7 @@ public record ApplyOutbox(Mark from, List<Change> changes, long now) implements 
         }
         Result success = outbox.hasApplied(change.row()) ? Result.REPEATED : Result.APPLIED;
         BooleanSupplier attempt = () -> change.tryOn(roster);
-        boolean isApplied = change.isMessage()
+        boolean isApplied = change.releasesWorker()
                 ? outbox.applyMessage(change.row(), from, attempt, change.isFollowed(), now)
                 : roster.applyOutboxRow(change.row(), from, attempt, change.isFollowed(), now);
         return isApplied ? success : Result.WAITING;

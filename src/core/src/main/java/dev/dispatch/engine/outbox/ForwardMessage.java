@@ -2,16 +2,25 @@ package dev.dispatch.engine.outbox;
 
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.application.MessageHandler;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import org.jspecify.annotations.Nullable;
 
-/** Answers 1 if the roster takes a message, else 0. Runs only within {@link ApplyOutbox}, which deduplicates it. */
-public record ForwardMessage(Message message, @Nullable NewWorker initial, int limit, long now)
+/**
+ * Answers 1 if the roster takes a message, else 0. Runs only within {@link ApplyOutbox}, which deduplicates it.
+ *
+ * @param isTerminated whether a later row terminates the worker. A message that does not fit then becomes a dead letter at once
+ */
+public record ForwardMessage(Message message, @Nullable NewWorker initial, int limit, boolean isTerminated, long now)
         implements WorkerCommand<Integer> {
 
     @Override
     public Integer run(WorkerRoster roster) {
-        return roster.messages().forward(message, initial, limit, now) ? 1 : 0;
+        boolean isTaken = roster.messages().forward(message, initial, limit, now);
+        if (!isTaken && isTerminated) {
+            roster.messages().giveUp(message, MessageHandler.TERMINATED, now);
+        }
+        return isTaken || isTerminated ? 1 : 0;
     }
 }

@@ -39,12 +39,6 @@ public final class OutboxColumns {
 
     private OutboxColumns() {}
 
-    /** The size of the state and the message. */
-    public static long bytes(OutboxRow row) {
-        return (row.worker() == null ? 0L : row.worker().state().length)
-                + (row.message() == null ? 0 : row.message().body().length);
-    }
-
     /** Returns the values of {@link #NAMES}. Only texts can be null. */
     public static @Nullable Object[] write(OutboxRow row) {
         NewWorker worker = row.worker();

@@ -19,7 +19,7 @@ final class OutboxIndex {
 
     /** {@code CASE} keeps the planner from using the kinds to choose a plan. */
     private static final String SELECT_ENTRIES = """
-            SELECT id, kind, roster, name, operation FROM dispatch_outbox \
+            SELECT id, kind, roster, name, operation, octet_length(state) FROM dispatch_outbox \
             WHERE %s AND CASE WHEN kind IN (:kinds) THEN 1 ELSE 0 END <> 0 ORDER BY name, kind, id%s""";
 
     private static final String SUMMARIZE = """
@@ -41,7 +41,7 @@ final class OutboxIndex {
     }
 
     /** A row without its large columns. */
-    record Entry(long id, WorkerId worker, String operation) {}
+    record Entry(long id, WorkerId worker, String operation, long bytes) {}
 
     record Summary(long rows, LastRows last) {}
 
@@ -70,7 +70,8 @@ final class OutboxIndex {
                 .query((row, index) -> new Entry(
                         row.getLong(1),
                         new WorkerId(new RosterId(row.getString(2), row.getInt(3)), row.getString(4)),
-                        row.getString(5)))
+                        row.getString(5),
+                        row.getLong(6)))
                 .list();
     }
 
@@ -78,7 +79,7 @@ final class OutboxIndex {
     List<PendingRow> rows(Collection<Long> ids) {
         return ids.isEmpty()
                 ? List.of()
-                : jdbc.sql("SELECT " + OutboxTable.COLUMNS
+                : jdbc.sql("SELECT o.state, " + OutboxTable.COLUMNS
                                 + " FROM dispatch_outbox o WHERE o.id IN (:ids) ORDER BY o.id")
                         .param("ids", ids)
                         .query((row, index) -> OutboxColumns.read(row))

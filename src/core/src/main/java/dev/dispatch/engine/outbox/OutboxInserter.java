@@ -4,6 +4,7 @@ import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.sql.StoreJdbcTemplate;
+import dev.dispatch.engine.sql.WaitListener;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.sql.Connection;
 import java.sql.Types;
@@ -87,7 +88,7 @@ public final class OutboxInserter {
                 + store.dialect().orderByIndexDescending("name", "kind DESC, id DESC")
                 + store.dialect().limit(1);
         return jdbc.execute((Connection connection) -> {
-            JdbcTemplate primary = new StoreJdbcTemplate(connection, sql -> sql);
+            JdbcTemplate primary = new StoreJdbcTemplate(connection, sql -> sql, WaitListener.NONE);
             return primary.queryForList(
                             select, String.class, row.name(), row.roster().kind())
                     .contains(row.roster().kind());

@@ -33,6 +33,9 @@ public final class OutboxRelay implements Relay {
 
     public static final int PAGE = 500;
 
+    /** A page ends with the row that exceeds this size. */
+    static final int PAGE_BYTES = 4 << 20;
+
     /** How often to poll. A wake-up call is lost if its process ends right after the commit. */
     static final long POLL_MILLIS = 1_000;
 
@@ -59,8 +62,13 @@ public final class OutboxRelay implements Relay {
         /** Whether this instance may change rosters now. */
         boolean isWritable();
 
+        long clusterTime();
+
         /** The size of a mailbox. */
         int maxMessages();
+
+        /** Reserves memory for a row, and returns false if the heaps are full. */
+        boolean reserve(long bytes);
 
         /** The command that gives a worker the state of a row. Null if this instance cannot compute the schedule; the row then waits. */
         WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row);
@@ -152,7 +160,11 @@ public final class OutboxRelay implements Relay {
             }
         });
         isInPass = page.rest() == OutboxPage.Rest.NEXT_PAGE;
-        return isInPass ? 0 : endPass(page.rest() == OutboxPage.Rest.NEXT_PASS, now);
+        if (isInPass) {
+            boolean isStuck = backoff.isFull() && workers.values().stream().noneMatch(WorkerRows::hasProgressed);
+            return isStuck ? WorkerBackoff.RETRY_MILLIS : 0;
+        }
+        return endPass(page.rest() == OutboxPage.Rest.NEXT_PASS, now);
     }
 
     private long endPass(boolean needsAnother, long now) {
@@ -198,7 +210,10 @@ public final class OutboxRelay implements Relay {
         Map<RosterId, long[]> answers = requests.submit(
                 changes.keySet(),
                 id -> new ApplyOutbox(
-                        Objects.requireNonNull(loaded.get(id)), Objects.requireNonNull(changes.get(id)), now),
+                        Objects.requireNonNull(loaded.get(id)),
+                        Objects.requireNonNull(changes.get(id)),
+                        now,
+                        kind(id).clusterTime()),
                 GRACE_MILLIS_PER_WORKER * Math.min(workers.size(), PAGE));
         changes.forEach((id, some) -> {
             long[] results = answers.get(id); // null if the roster has not answered

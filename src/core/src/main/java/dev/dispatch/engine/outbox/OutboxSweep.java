@@ -6,6 +6,7 @@ import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerId;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +31,7 @@ final class OutboxSweep {
     /** The ids for the present page, each with the last rows of its worker. */
     private final Map<Long, LastRows> chosen = new HashMap<>();
 
+    private long chosenBytes;
     private Position position = Position.START;
     private int windowSize = FEW_ROWS;
 
@@ -51,8 +53,11 @@ final class OutboxSweep {
 
     OutboxPage nextPage(OutboxIndex index, Set<RosterId> rosters, long now) {
         chosen.clear();
+        chosenBytes = 0;
         boolean hasMore = true;
-        for (int window = 0; hasMore && window < MAX_WINDOWS && chosen.size() < OutboxRelay.PAGE; window++) {
+        for (int window = 0;
+                hasMore && window < MAX_WINDOWS && chosen.size() < OutboxRelay.PAGE && hasRoom();
+                window++) {
             hasMore = readWindow(index, rosters, now);
         }
         if (hasMore && lastId == Long.MAX_VALUE) {
@@ -75,8 +80,10 @@ final class OutboxSweep {
         List<Entry> window = index.entries(position, windowSize);
         WorkerId cutOff =
                 window.size() < windowSize ? null : window.get(windowSize - 1).worker();
-        Map<WorkerId, List<Entry>> byWorker = window.stream().collect(Collectors.groupingBy(Entry::worker));
-        byWorker.forEach((worker, entries) -> {
+        Map<WorkerId, List<Entry>> byWorker =
+                window.stream().collect(Collectors.groupingBy(Entry::worker, LinkedHashMap::new, Collectors.toList()));
+        for (List<Entry> entries : byWorker.values()) {
+            WorkerId worker = entries.get(0).worker();
             long firstId = entries.get(0).id();
             int quota =
                     rosters.contains(worker.roster()) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
@@ -88,7 +95,11 @@ final class OutboxSweep {
             } else {
                 choose(entries, quota, LastRows.NONE);
             }
-        });
+            if (!hasRoom()) {
+                position = Position.after(worker);
+                return true;
+            }
+        }
         if (cutOff != null) {
             position = Position.after(cutOff);
             int complete =
@@ -109,6 +120,13 @@ final class OutboxSweep {
         LastRows last = entries.stream()
                 .map(entry -> LastRows.of(entry.id(), entry.operation()))
                 .reduce(beyond, LastRows::merge);
-        entries.stream().limit(quota).forEach(entry -> chosen.put(entry.id(), last));
+        for (int next = 0; next < Math.min(quota, entries.size()) && hasRoom(); next++) {
+            chosen.put(entries.get(next).id(), last);
+            chosenBytes += entries.get(next).bytes();
+        }
+    }
+
+    private boolean hasRoom() {
+        return chosenBytes < OutboxRelay.PAGE_BYTES;
     }
 }

@@ -11,6 +11,7 @@ import dev.dispatch.engine.sql.StatementPipeline;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,10 +24,12 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 
 /** Reads and deletes the rows of {@code dispatch_outbox}, on the connections of the store. {@link OutboxInserter} and saves insert them. Thread-safe. */
 public final class OutboxTable {
+    private static final int SMALL_BYTES = OutboxRelay.PAGE_BYTES / OutboxRelay.PAGE;
+    private static final int NAMES_PER_QUERY = 10_000;
 
-    /** What {@link OutboxColumns#read} needs of a row {@code o}. */
+    /** What {@link OutboxColumns#read} needs of a row {@code o}, besides its {@code state}. */
     static final String COLUMNS = """
-            o.id, o.kind, o.roster, o.name, o.operation, o.created_at, o.state, o.next_turn_at, o.schedule, o.trace, \
+            o.id, o.kind, o.roster, o.name, o.operation, o.created_at, o.next_turn_at, o.schedule, o.trace, \
             (SELECT CASE WHEN w.ended_at IS NOT NULL THEN w.enlisted_at END FROM dispatch_workers w \
             WHERE w.kind = o.kind AND w.roster = o.roster AND w.name = o.name) AS last_gone""";
     /**
@@ -35,7 +38,8 @@ public final class OutboxTable {
      * that would make it sort the table, or search all ended workers.
      */
     private static final String SELECT_OLDEST = """
-            SELECT %s, (SELECT CASE WHEN l.operation <> 'SEND' THEN l.id END FROM dispatch_outbox l \
+            SELECT %s, octet_length(o.state) AS bytes, CASE WHEN octet_length(o.state) <= :small THEN o.state END AS state, \
+            (SELECT CASE WHEN l.operation <> 'SEND' THEN l.id END FROM dispatch_outbox l \
             WHERE l.name = o.name AND l.kind <= o.kind ORDER BY l.name DESC, l.kind DESC, l.id DESC%s) AS last_id \
             FROM dispatch_outbox o WHERE CASE WHEN o.kind IN (:kinds) AND o.roster IN (:keys) THEN 1 ELSE 0 END <> 0 \
             ORDER BY o.id%s""";
@@ -47,7 +51,7 @@ public final class OutboxTable {
             FROM unnest(?::int8[], ?::int8[], ?::text[], ?::text[]) AS r (id, created_at, name, kind)))""";
 
     /** {@code lastId} is that of the last row of the same worker, or 0 if that row is a SEND. */
-    private record OldRow(PendingRow row, long lastId) {
+    private record OldRow(PendingRow row, long lastId, long bytes) {
 
         boolean involvesMessages() {
             return lastId == 0 || row.is(OutboxRow.Operation.SEND);
@@ -64,12 +68,14 @@ public final class OutboxTable {
      * Reads the oldest rows of these rosters. One statement reads the whole page, so no row overtakes an earlier row of its worker.
      *
      * @param expectsMany whether the last page was full; this costs three more round trips on PostgreSQL
-     * @return empty if the page is full and its workers have messages. Only an {@link OutboxSweep} can tell cheaply what follows such rows
+     * @return empty if a row is large, or if the page is full and its workers have messages. Only an {@link OutboxSweep} bounds a page by
+     *     bytes, and can tell cheaply what follows such rows
      */
     public Optional<List<PendingRow>> readOldest(Set<RosterId> rosters, int limit, boolean expectsMany) {
         Function<JdbcTemplate, List<OldRow>> select = jdbc -> selectOldest(jdbc, rosters, limit);
         List<OldRow> page = expectsMany ? database.queryByIndex(select) : database.query(select);
-        if (page.size() == limit && page.stream().anyMatch(OldRow::involvesMessages)) {
+        if (page.stream()
+                .anyMatch(old -> old.bytes() > SMALL_BYTES || (page.size() == limit && old.involvesMessages()))) {
             return Optional.empty();
         }
         Map<WorkerId, LastRows> last = new HashMap<>();
@@ -88,9 +94,11 @@ public final class OutboxTable {
         Dialect dialect = database.dialect();
         return JdbcClient.create(dialect.committedOnly(jdbc))
                 .sql(SELECT_OLDEST.formatted(COLUMNS, dialect.limit(1), dialect.limit(limit)))
+                .param("small", SMALL_BYTES)
                 .param("kinds", rosters.stream().map(RosterId::kind).collect(Collectors.toSet()))
                 .param("keys", rosters.stream().map(RosterId::key).collect(Collectors.toSet()))
-                .query((row, index) -> new OldRow(OutboxColumns.read(row), row.getLong("last_id")))
+                .query((row, index) ->
+                        new OldRow(OutboxColumns.read(row), row.getLong("last_id"), row.getLong("bytes")))
                 .list();
     }
 
@@ -106,21 +114,30 @@ public final class OutboxTable {
         return database.queryByIndex(jdbc -> queries.apply(new OutboxIndex(database.dialect(), jdbc, kinds)));
     }
 
-    /** Identifies the committed rows that hold their workers, which are all but those of messages. */
-    public Map<RosterId, List<OutboxReceipt>> holdingRows() {
-        return database.query(jdbc -> {
-            Map<RosterId, List<OutboxReceipt>> rows = new HashMap<>();
-            database.dialect()
+    /** The workers of these rosters that committed rows hold. All rows but those of messages do. */
+    public Map<RosterId, Set<String>> heldWorkers(Set<RosterId> rosters) {
+        String select = "SELECT id, kind, roster, name, operation FROM dispatch_outbox WHERE id > ? ORDER BY id"
+                + database.dialect().limit(NAMES_PER_QUERY);
+        Map<RosterId, Set<String>> names = new HashMap<>();
+        List<Long> ids = List.of(0L);
+        do {
+            long after = ids.get(ids.size() - 1);
+            ids = database.queryByIndex(jdbc -> database.dialect()
                     .committedOnly(jdbc)
                     .query(
-                            "SELECT kind, roster, name, id, created_at FROM dispatch_outbox WHERE operation <> 'SEND'",
-                            row -> {
-                                rows.computeIfAbsent(
-                                                new RosterId(row.getString(1), row.getInt(2)), id -> new ArrayList<>())
-                                        .add(new OutboxReceipt(row.getString(3), row.getLong(4), row.getLong(5)));
-                            });
-            return rows;
-        });
+                            select,
+                            (row, index) -> {
+                                RosterId roster = new RosterId(row.getString(2), row.getInt(3));
+                                if (rosters.contains(roster)
+                                        && !row.getString(5).equals(OutboxRow.Operation.SEND.name())) {
+                                    names.computeIfAbsent(roster, id -> new HashSet<>())
+                                            .add(row.getString(4));
+                                }
+                                return row.getLong(1);
+                            },
+                            after));
+        } while (ids.size() == NAMES_PER_QUERY);
+        return names;
     }
 
     /** Counts the rows of all kinds, also of those that this instance lacks. Sorted by kind. */

@@ -4,10 +4,12 @@ import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.OutboxReceipt;
+import dev.dispatch.engine.roster.ProcessedCommands;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.NewWorkers;
 import dev.dispatch.engine.roster.application.OutboxRow;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.HashSet;
 import java.util.List;
@@ -36,10 +38,26 @@ final class RowCommands {
             @Nullable WorkerSnapshot replaced,
             long now) {
         boolean isMessage = row.is(OutboxRow.Operation.SEND);
+        if (!row.isTerminated() && !kind.reserve(growth(row, replaced))) {
+            // The row waits without holding its worker, whose turns may make room
+            RosterCommand<Integer> skip = row.is(OutboxRow.Operation.ENLIST)
+                    ? new HasWorker(row.worker().name())
+                    : null;
+            return new ApplyOutbox.Change(row.receipt(), previous, skip, 1, true, row.isFollowed());
+        }
         int success = replaced == null ? 1 : WorkerRoster.UpdateResult.MADE.ordinal();
         int expected = isMessage || row.is(OutboxRow.Operation.PUT) ? success : ApplyOutbox.ANY;
         return new ApplyOutbox.Change(
                 row.receipt(), previous, command(kind, row, replaced, now), expected, isMessage, row.isFollowed());
+    }
+
+    private static long growth(PendingRow row, @Nullable WorkerSnapshot replaced) {
+        byte[] state = row.worker().state();
+        if (replaced != null) {
+            return Math.max(0, state.length - WorkerEntry.of(replaced).state().length);
+        }
+        return (state.length == 0 ? 0 : WorkerRoster.heapBytes(row.worker().name(), state))
+                + (row.message() == null ? 0 : row.message().heapBytes());
     }
 
     /** Null if this instance cannot apply the row. */
@@ -57,7 +75,7 @@ final class RowCommands {
             }
             return null;
         }
-        UUID id = UUID.randomUUID();
+        UUID id = ProcessedCommands.NO_ID;
         WorkerSelection named = WorkerSelection.named(List.of(row.worker().name()));
         return switch (operation.get()) {
             case ENLIST, PUT ->
@@ -82,8 +100,10 @@ final class RowCommands {
             }
             return null;
         }
-        // A full mailbox must not delay a terminate, which turns these messages into dead letters
-        int limit = row.isTerminated() ? Integer.MAX_VALUE : kind.maxMessages();
-        return new ForwardMessage(message, row.worker().state().length == 0 ? null : row.worker(), limit, now);
+        // Neither a full mailbox nor a full heap may delay a terminate, which would turn this message into a dead
+        // letter
+        int limit = row.isTerminated() && !kind.reserve(message.heapBytes()) ? 0 : kind.maxMessages();
+        return new ForwardMessage(
+                message, row.worker().state().length == 0 ? null : row.worker(), limit, row.isTerminated(), now);
     }
 }

@@ -17,6 +17,9 @@ public final class WorkerBackoff {
 
     private static final int MIN_QUOTA = 8;
 
+    /** Bounds the memory of this class, because any number of workers can wait for a full heap. */
+    private static final int MAX_WORKERS = 10_000;
+
     /**
      * The last try of a worker.
      *
@@ -48,6 +51,11 @@ public final class WorkerBackoff {
                 : last.quota();
     }
 
+    /** Whether further workers get no backoff of their own. */
+    boolean isFull() {
+        return tries.size() >= MAX_WORKERS;
+    }
+
     boolean isWaiting(WorkerId worker) {
         Try last = tries.get(worker);
         return last != null && (last.isStalled() || last.quota() < OutboxRelay.PAGE);
@@ -58,7 +66,7 @@ public final class WorkerBackoff {
         Try last = tries.remove(worker);
         PendingRow waiting = rows.waiting();
         boolean isLimited = waiting != null || rows.done() >= (last == null ? OutboxRelay.PAGE : last.quota());
-        if (rows.hasProgressed() && !isLimited) {
+        if ((rows.hasProgressed() && !isLimited) || isFull()) {
             return;
         }
         long since = rows.hasProgressed() || last == null || last.firstId() != rows.firstId() ? now : last.since();

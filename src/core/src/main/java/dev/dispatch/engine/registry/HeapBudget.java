@@ -1,24 +1,29 @@
 package dev.dispatch.engine.registry;
 
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.protocol.WorkerCommand;
-import dev.dispatch.engine.roster.application.WorkerRoster;
-import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.worker.InsufficientMemoryException;
-import java.util.Collection;
-import java.util.List;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Refuses states that would not fit into the heaps of an application's instances. All kinds share one budget.
+ * Decides what still fits into the heaps of an application's instances. Calls, turns, the outbox and loads of all kinds share one budget.
  * Thread-safe.
  *
- * <p>A measurement asks all rosters. So after each one, the budget grants a small part of the free memory without
- * measuring again.
+ * <p>A measurement asks all rosters. So after each one, the budget grants a small part of the free memory without measuring again. If a
+ * measurement is late or fails, the last one counts, less all that was granted since.
  */
 public final class HeapBudget {
     /** The part of the free memory that this instance grants after a measurement; other instances do the same meanwhile. */
@@ -27,73 +32,149 @@ public final class HeapBudget {
     private static final long MIN_GRANT = 64 << 10;
 
     /** For so long, a refusal is repeated without a measurement. */
-    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration REFUSAL = Duration.ofSeconds(1);
 
-    private final LongSupplier capacity;
-    private final LongSupplier used;
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** No call is saved while the relay waits. */
+    private static final Duration PATIENCE_OF_OUTBOX = Duration.ofMillis(100);
+
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private record Measurement(long startedAt, CompletableFuture<?> done) {}
+
+    private final Supplier<CompletableFuture<HeapUsage>> survey;
     private final LongSupplier nanoTime;
-    private long granted;
-    private long free = Long.MAX_VALUE;
-    private long measuredAt;
 
-    HeapBudget(LongSupplier capacity, LongSupplier used, LongSupplier nanoTime) {
-        this.capacity = capacity;
-        this.used = used;
+    // Guarded by this
+    private final Map<HeapLimit, Long> free = new EnumMap<>(HeapLimit.class);
+    private final Map<String, Long> warnedAt = new HashMap<>();
+    private HeapUsage usage = HeapUsage.UNKNOWN;
+    private @Nullable Measurement latest;
+    private long granted;
+
+    public HeapBudget(Supplier<CompletableFuture<HeapUsage>> survey, LongSupplier nanoTime) {
+        this.survey = survey;
         this.nanoTime = nanoTime;
     }
 
-    /** {@code kinds} is read at each measurement. */
-    public static HeapBudget of(Instances instances, DispatchProperties properties, Collection<RosterClient> kinds) {
-        HeapCapacity capacity = new HeapCapacity(instances, properties);
-        long least = Runtime.getRuntime().maxMemory() / 8; // the estimate leaves nothing of a heap of 64 MB
-        return new HeapBudget(() -> Math.max(least, capacity.bytes()), () -> used(kinds), System::nanoTime);
-    }
-
     /**
-     * A budget that allows a tenth more, for the changes that turns make. If waiting messages have used up this budget, their receivers
-     * must still be able to handle them.
-     */
-    public HeapBudget withHeadroom() {
-        return new HeapBudget(() -> (long) (1.1 * (double) capacity.getAsLong()), used, nanoTime);
-    }
-
-    /**
-     * The bytes that all workers use. A kind that does not answer counts as empty, because the change itself will
-     * report that failure.
-     */
-    private static long used(Collection<RosterClient> kinds) {
-        List<CompletableFuture<Map<Integer, WorkerRoster.Count>>> counts = kinds.stream()
-                .map(client -> client.rosters()
-                        .submit(client.rosters().all(), new WorkerCommand.CountWorkers())
-                        .toCompletableFuture()
-                        .completeOnTimeout(Map.of(), 2, TimeUnit.SECONDS)
-                        .exceptionally(failure -> Map.of()))
-                .toList();
-        return counts.stream()
-                .flatMap(count -> count.join().values().stream())
-                .mapToLong(WorkerRoster.Count::bytes)
-                .sum();
-    }
-
-    /**
-     * Reserves memory for one copy of new workers, or of states that grow.
+     * Reserves memory for one copy of workers or messages.
      *
      * @throws InsufficientMemoryException if they do not fit
      */
-    public synchronized void reserve(long bytes) {
-        if (bytes > granted && (bytes <= free || nanoTime.getAsLong() - measuredAt > REFUSAL_NANOS)) {
-            free = Math.max(0, capacity.getAsLong() - used.getAsLong());
-            measuredAt = nanoTime.getAsLong();
-            granted = bytes > free ? 0 : Math.min(free, bytes + Math.max(MIN_GRANT, free / SHARE));
+    public void reserve(long bytes, HeapLimit limit) {
+        if (needsMeasurement(bytes, limit)) {
+            measure(PATIENCE);
         }
-        if (bytes > granted) {
-            throw new InsufficientMemoryException(String.format(
-                    Locale.ENGLISH,
-                    "The workers do not fit into the heaps of the instances: they need %,d bytes more, and %,d are free. "
-                            + "Raise -Xmx, or start more instances",
-                    bytes,
-                    free));
+        synchronized (this) {
+            if (!take(bytes, limit)) {
+                throw new InsufficientMemoryException(String.format(
+                        Locale.ENGLISH,
+                        "The workers do not fit into the heaps of the instances: they need %,d bytes more, and %,d are free. %s",
+                        bytes,
+                        remaining(limit),
+                        usage.explain()));
+            }
         }
-        granted -= bytes;
+    }
+
+    /** Reserves memory for a row of the outbox. Returns false if the row must wait. */
+    public boolean reserveForOutbox(long bytes) {
+        // A measurement for each row would not see the earlier rows of the same page
+        if (isOlderThan(PATIENCE_OF_OUTBOX.multipliedBy(2)) && needsMeasurement(bytes, HeapLimit.OUTBOX)) {
+            measure(PATIENCE_OF_OUTBOX);
+        }
+        synchronized (this) {
+            boolean fits = take(bytes, HeapLimit.OUTBOX);
+            if (!fits) {
+                warn("Committed changes wait in dispatch_outbox until the heaps have room");
+            }
+            return fits;
+        }
+    }
+
+    /** Measures the heaps now. Empty if they do not answer soon. */
+    public Optional<HeapUsage> measure() {
+        boolean isFresh = measure(PATIENCE);
+        synchronized (this) {
+            return isFresh ? Optional.of(usage) : Optional.empty();
+        }
+    }
+
+    private synchronized boolean needsMeasurement(long bytes, HeapLimit limit) {
+        if (usage.heaps().isEmpty()) {
+            return true;
+        }
+        return bytes > remaining(limit)
+                ? granted > 0 || isOlderThan(REFUSAL)
+                : granted + bytes > Math.max(MIN_GRANT, free.getOrDefault(limit, 0L) / SHARE);
+    }
+
+    private synchronized boolean isOlderThan(Duration age) {
+        return latest == null || nanoTime.getAsLong() - latest.startedAt() > age.toNanos();
+    }
+
+    /** New workers spread over all instances. If they do not, the next measurement shows that soon. */
+    private long remaining(HeapLimit limit) {
+        return Math.max(0, (long) ((double) free.getOrDefault(limit, Long.MAX_VALUE) / usage.share()) - granted);
+    }
+
+    private boolean take(long bytes, HeapLimit limit) {
+        boolean fits = bytes <= remaining(limit);
+        granted += fits ? bytes : 0;
+        return fits;
+    }
+
+    /** Waits until the running measurement has this age at most, and returns whether it has succeeded. */
+    private boolean measure(Duration patience) {
+        Measurement running = start();
+        try {
+            running.done().get(running.startedAt() + patience.toNanos() - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("Could not measure the heaps; the last measurement counts", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return false;
+    }
+
+    /** Starts a measurement unless one is running. The survey runs outside the lock, which its answer needs on a thread of Hazelcast. */
+    private Measurement start() {
+        CompletableFuture<Boolean> go = new CompletableFuture<>();
+        Measurement running;
+        synchronized (this) {
+            if (latest == null || latest.done().isDone()) {
+                long covered = granted;
+                latest = new Measurement(
+                        nanoTime.getAsLong(),
+                        go.thenCompose(now -> survey.get()).thenAccept(result -> accept(result, covered)));
+            }
+            running = latest;
+        }
+        go.complete(true);
+        return running;
+    }
+
+    private synchronized void accept(HeapUsage result, long covered) {
+        usage = result;
+        granted -= covered;
+        for (HeapLimit limit : HeapLimit.values()) {
+            free.put(limit, result.free(limit));
+        }
+        if (!result.survivesLoss()) {
+            warn("If an instance stops or crashes, the heaps of the others cannot hold all workers");
+        }
+    }
+
+    private void warn(String problem) {
+        long now = nanoTime.getAsLong();
+        Long last = warnedAt.get(problem);
+        if (last == null || now - last > WARNING_INTERVAL.toNanos()) {
+            warnedAt.put(problem, now);
+            log.warn("{}. {}", problem, usage.explain());
+        }
     }
 }

@@ -1,11 +1,15 @@
 package dev.dispatch.engine.registry;
 
+import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.registry.protocol.FindHeapShortage;
+import dev.dispatch.engine.registry.protocol.MemoryCall;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
+import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
@@ -16,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -97,18 +102,30 @@ public final class RosterClient implements RosterAccess {
 
     @Override
     public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
-        return execute(commands).values().stream().mapToInt(Integer::intValue).sum();
+        return this.<Integer>execute(
+                        commands, command -> rosters.areOfApplication() ? new MemoryCall(command) : command)
+                .values()
+                .stream()
+                .mapToInt(Integer::intValue)
+                .sum();
     }
 
-    /** Executes one command per roster, in parallel. An application with a store uses {@link DurableCallClient} instead. */
+    /** Executes one command per roster, in parallel. An application uses {@link #sum} or {@link DurableCallClient} instead. */
     public <R> Map<Integer, R> execute(Map<Integer, ? extends RosterCommand<R>> commands) {
+        return execute(commands, command -> command);
+    }
+
+    /** {@code copy} makes the operation that carries a command once. */
+    private <R> Map<Integer, R> execute(
+            Map<Integer, ? extends RosterCommand<R>> commands,
+            Function<RosterCommand<R>, EntryProcessor<Integer, Roster, @Nullable R>> copy) {
 
         long start = nanoTime.getAsLong();
         int ticket = gate().admitChange();
         boolean awaitsStore = rosters.areStored() && properties.store().acknowledge() == Acknowledge.STORED;
         Map<Integer, Long> before =
                 awaitsStore ? query(start, commands.keySet(), new RosterQuery.FindPosition()) : Map.of();
-        Map<Integer, R> answers = deliver(commands, start, ticket);
+        Map<Integer, R> answers = deliver(commands, copy, start, ticket);
         gate().confirmChange(ticket);
         if (awaitsStore) {
             WriteBehindWait store = new WriteBehindWait(rosters, retrier);
@@ -118,14 +135,18 @@ public final class RosterClient implements RosterAccess {
         return answers;
     }
 
-    private <R> Map<Integer, R> deliver(Map<Integer, ? extends RosterCommand<R>> commands, long start, int ticket) {
+    private <R> Map<Integer, R> deliver(
+            Map<Integer, ? extends RosterCommand<R>> commands,
+            Function<RosterCommand<R>, EntryProcessor<Integer, Roster, @Nullable R>> copy,
+            long start,
+            int ticket) {
         Map<Integer, CompletionStage<@Nullable R>> sent = new HashMap<>();
-        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, command.operation())));
+        commands.forEach((key, command) -> sent.put(key, rosters.submit(key, copy.apply(command))));
         Map<Integer, R> answers = new HashMap<>();
         commands.forEach((key, command) -> {
             Supplier<CompletionStage<@Nullable R>> repeat = () -> {
                 gate().confirmChange(ticket);
-                return rosters.submit(key, command.operation());
+                return rosters.submit(key, copy.apply(command));
             };
             answers.put(key, retrier.await(start, Objects.requireNonNull(sent.get(key)), repeat, Objects::nonNull));
         });
@@ -175,13 +196,32 @@ public final class RosterClient implements RosterAccess {
         if (keys.size() == 1) { // takes a fraction of the time
             int key = keys.iterator().next();
             R answer = retrier.<@Nullable R>await(
-                    start, () -> rosters.submit(key, query), each -> each != null || !rosters.areStored());
+                    start,
+                    () -> rosters.submit(key, query),
+                    each -> isComplete(start, keys, each == null ? Set.of() : keys));
             return answer == null ? Map.of() : Map.of(key, answer);
         }
         return retrier.await(
-                start,
-                () -> rosters.submit(keys, query),
-                answers -> answers.size() == keys.size() || !rosters.areStored());
+                start, () -> rosters.submit(keys, query), answers -> isComplete(start, keys, answers.keySet()));
+    }
+
+    /** Whether no stored roster is missing. Throws if waiting is useless, because a missing one does not fit into the heaps. */
+    private boolean isComplete(long start, Set<Integer> keys, Set<Integer> answered) {
+        if (answered.size() == keys.size() || !rosters.areStored()) {
+            return true;
+        }
+        if (rosters.areOfApplication()) {
+            int missing = keys.stream()
+                    .filter(key -> !answered.contains(key))
+                    .findAny()
+                    .orElseThrow();
+            String shortage = retrier.<@Nullable String>await(
+                    start, () -> rosters.submit(missing, new FindHeapShortage()), any -> true);
+            if (shortage != null) {
+                throw new WorkersUnavailableException(shortage, null);
+            }
+        }
+        return false;
     }
 
     /** Reads data outside the rosters, with the same retries as a query. */

@@ -28,6 +28,7 @@ import dev.dispatch.engine.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -181,6 +182,11 @@ public class Rosters {
         return stored;
     }
 
+    /** False for the rosters of centers. */
+    boolean areOfApplication() {
+        return transport != null;
+    }
+
     /**
      * Whether all rosters have been loaded since this instance started; always true without a store. Until then, this method asks their
      * owners, and waits for a second at most. A later answer counts for the next call.
@@ -247,6 +253,11 @@ public class Rosters {
         } catch (HazelcastInstanceNotActiveException e) {
             return Optional.empty(); // this instance has left
         }
+    }
+
+    /** The members with a replica of an application's roster. A local read. */
+    List<UUID> holders(int key, int replicas) {
+        return Objects.requireNonNull(transport).holders(Objects.requireNonNull(entryOfKey.get(key)), replicas);
     }
 
     /** Says where a worker lives, as far as this instance knows. A local read. */

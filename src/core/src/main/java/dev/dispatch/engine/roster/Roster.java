@@ -220,7 +220,8 @@ public abstract class Roster {
      */
     public final int enlistAbsent(
             UUID command, Collection<String> names, long now, BiFunction<String, Long, WorkerSnapshot> newWorker) {
-        Integer answer = processed.answerTo(command, now);
+        onCommand(now);
+        Integer answer = processed.answerTo(command);
         if (answer != null) {
             return answer;
         }
@@ -229,7 +230,7 @@ public abstract class Roster {
         for (String name : names) {
             enlisted += enlistIfAbsent(name, now, newWorker) ? 1 : 0;
         }
-        return processed.record(command, enlisted, now);
+        return processed.record(command, enlisted);
     }
 
     /** Enlists one worker, and returns false if the name is taken. See {@link #enlistAbsent}. */
@@ -246,9 +247,8 @@ public abstract class Roster {
 
     /** Restarts the retention of the answers to these commands, and returns the sum of the answers. */
     public int renew(List<UUID> commands, long now) {
-        return commands.stream()
-                .mapToInt(command -> processed.renew(command, now))
-                .sum();
+        onCommand(now);
+        return commands.stream().mapToInt(processed::renew).sum();
     }
 
     public WorkerSelection.Count count(WorkerSelection selection) {
@@ -259,7 +259,8 @@ public abstract class Roster {
 
     /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
     public int terminate(UUID command, WorkerSelection selection, long now) {
-        Integer answer = processed.answerTo(command, now);
+        onCommand(now);
+        Integer answer = processed.answerTo(command);
         if (answer != null) {
             return answer;
         }
@@ -269,7 +270,7 @@ public abstract class Roster {
         }
         // afterwards, because an empty roster may get no other command that would drop what is over the limit
         tombstones.expire(now);
-        return processed.record(command, slots.size(), now);
+        return processed.record(command, slots.size());
     }
 
     protected void terminateSlot(int slot, long now) {
@@ -301,7 +302,13 @@ public abstract class Roster {
     /** Drops the tombstones and processed commands that have expired. */
     public final void expire(long now) {
         tombstones.expire(now);
-        processed.expire(now);
+        onCommand(now);
+        processed.expire();
+    }
+
+    /** Takes the time in a command, which is the time of the cluster unless a subclass says otherwise. */
+    protected void onCommand(long now) {
+        processed.setTime(now);
     }
 
     /** See {@link PlacementHistory#moveTo}. */

@@ -2,12 +2,15 @@ package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.SaveLog.Summary;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.RosterRequests.Answers;
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.engine.sql.StoreException;
@@ -19,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +35,7 @@ import org.springframework.util.ErrorHandler;
  *   <li>Each step saves the rosters that calls or turns wait for: see {@link SaveQueue} and {@link GroupCommit}.
  *   <li>About once a second, and after each change of the cluster, a step first <em>reviews</em> all rosters of this instance. It unloads stale
  *       rosters ({@link MarkComparison}), loads missing ones ({@link RosterLoader}), and saves the results of turns.
+ *   <li>{@link Housekeeping} comes last.
  *   <li>In a graceful shutdown, the steps run the {@link ShutdownSave} instead.
  * </ul>
  */
@@ -43,7 +48,9 @@ public final class CommitLoop extends StoreLoop implements Committer {
     private static final long STANDBY_MILLIS = 250;
     private static final long MAX_BACKOFF_MILLIS = 1_000;
 
-    private final OutageDetector outages;
+    final OutageDetector outages;
+    private final Housekeeping housekeeping;
+    private final TurnSaveRate turnSaves;
     private final IntervalTimer nextReview;
     private final RosterRequests requests;
     private final OwnedRosters owned;
@@ -59,6 +66,8 @@ public final class CommitLoop extends StoreLoop implements Committer {
 
     private volatile @Nullable Instances instances;
     private volatile @Nullable Acknowledgments acknowledgments;
+    private volatile @Nullable HeapBudget heap;
+    private volatile BooleanSupplier crashCheck = () -> false;
     private volatile @Nullable Relay relay;
     private volatile Consumer<Set<RosterId>> followUpListener = targets -> {};
 
@@ -75,8 +84,11 @@ public final class CommitLoop extends StoreLoop implements Committer {
         super(table, status, failures, clock, nanoTime);
         outages = new OutageDetector(acknowledge, nanoTime);
         status.setOutageDetector(outages);
+        table.reportWaitsTo(outages);
+        housekeeping = new Housekeeping(table, clock, nanoTime);
+        turnSaves = new TurnSaveRate(status, nanoTime);
         nextReview = new IntervalTimer(nanoTime);
-        requests = new RosterRequests(rosters, () -> instances().gate().permit(), outages, failures, nanoTime);
+        requests = new RosterRequests(rosters, () -> instances().gate().permit(), failures, nanoTime);
         owned = new OwnedRosters(rosters, requests, status, nanoTime);
         comparison = new MarkComparison(table, requests, nextReview, nanoTime);
         repair = new LostRowRepair(maintenance, requests, comparison);
@@ -88,9 +100,23 @@ public final class CommitLoop extends StoreLoop implements Committer {
     }
 
     /** Connects the loop to the cluster, which starts after the store is opened. Must be called before the first step. */
-    public void connect(Instances instances, Acknowledgments acknowledgments) {
+    public void connect(Instances instances, Acknowledgments acknowledgments, HeapBudget heap) {
         this.instances = instances;
         this.acknowledgments = acknowledgments;
+        this.heap = heap;
+    }
+
+    /** Sets what tells whether an instance has ended without a graceful stop; see {@link WorkerRoster#finishLoad}. */
+    public void setCrashCheck(BooleanSupplier hasSeenCrash) {
+        crashCheck = hasSeenCrash;
+    }
+
+    boolean hasSeenCrash() {
+        return crashCheck.getAsBoolean();
+    }
+
+    HeapBudget heap() {
+        return Objects.requireNonNull(heap);
     }
 
     /** Sets what applies the rows of the outbox. */
@@ -130,6 +156,16 @@ public final class CommitLoop extends StoreLoop implements Committer {
     }
 
     @Override
+    public @Nullable String heapShortage() {
+        return status.heapShortage();
+    }
+
+    @Override
+    public long savedNumber(String kind, int roster) {
+        return commit.savedNumber(new RosterId(kind, roster));
+    }
+
+    @Override
     public void requestSave(String kind, int roster) {
         if (saves.add(new RosterId(kind, roster))) {
             wakeUp();
@@ -148,7 +184,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
     }
 
     /**
-     * Blocks until the rosters that this instance owns are loaded. Returns earlier if the store fails, stops, or makes no progress for 30 s, or
+     * Blocks until the rosters that this instance owns are loaded. Returns earlier if they do not fit, if the store fails, stops, or makes no progress for 30 s, or
      * if this thread is interrupted.
      */
     public void awaitLoaded() {
@@ -157,6 +193,7 @@ public final class CommitLoop extends StoreLoop implements Committer {
         while (loadedAsOf - start < 0
                 && !rosters.own().isEmpty()
                 && !isStopping()
+                && heapShortage() == null
                 && !instances().gate().permit().isDenied()
                 && status.isProgressing(nanoTime.getAsLong())
                 && !Thread.currentThread().isInterrupted()) {
@@ -167,11 +204,8 @@ public final class CommitLoop extends StoreLoop implements Committer {
     @Override
     public long step(boolean isLast) {
         requests.beginStep();
-        try {
-            return super.step(isLast);
-        } finally {
-            outages.endWait();
-        }
+        outages.watchThisThread();
+        return super.step(isLast);
     }
 
     @Override
@@ -212,7 +246,8 @@ public final class CommitLoop extends StoreLoop implements Committer {
             status.succeeded();
         }
         recordProgress();
-        return nextReview.remainingMillis();
+        long untilHousekeeping = housekeeping.runIfDue(owned::loaded);
+        return commit.hasBacklog() ? 0 : Math.min(untilHousekeeping, nextReview.remainingMillis());
     }
 
     /** The step of an instance that may not act. It saves nothing, but maintains the tables, because one of them holds the member list. */
@@ -245,13 +280,18 @@ public final class CommitLoop extends StoreLoop implements Committer {
             repair.checkAndRepair(owned);
         }
         comparison.compareIfDue(summaries.given(), permit.epoch());
+        summaries
+                .given()
+                .putAll(requests.submit(
+                        turnSaves.chooseDue(summaries.given()), id -> new SaveCommand.QueueDeferredChanges()));
+        saves.saveInBatches(summaries.given(), permit); // first, so that a load that fails stops no save
         loader.load(summaries.absent(), permit);
         if (owned.loaded().containsAll(owned.ids())) {
             loadedAsOf = start;
-        } else {
+            loader.complete(!owned.ids().isEmpty());
+        } else if (heapShortage() == null) {
             nextReview.shortenTo(RETRY_MILLIS);
         }
-        saves.saveInBatches(summaries.given(), permit);
         if (rejections.beginRetryIfDue(status.rejected(), nanoTime.getAsLong())) {
             saves.retryRejected(owned.withRejectedWorkers(), permit);
         }

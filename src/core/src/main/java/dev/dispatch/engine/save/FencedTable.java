@@ -8,6 +8,7 @@ import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.sql.WaitListener;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,16 @@ public interface FencedTable extends StoreTable {
     /** The database refuses these rows. */
     record Rejected(Map<RosterId, List<RejectedWorker>> rows) implements Outcome {}
 
+    /** Work that no save depends on; see {@link Housekeeping}. */
+    interface Cleanup {
+        /** Deletes at most so many expired rows, and returns whether work is left. {@code loaded} are the rosters of this instance. */
+        boolean runBatch(Set<RosterId> loaded, int rows, long now);
+    }
+
+    List<Cleanup> cleanups();
+
+    void reportWaitsTo(WaitListener listener);
+
     @Override
     default boolean replaces(WorkerSnapshot old, WorkerSnapshot next) {
         if (next.enlistedAt() != old.enlistedAt()) {
@@ -51,6 +62,9 @@ public interface FencedTable extends StoreTable {
      * page, perhaps none. The receiver may use this table. The pages need not be consistent, because the first save of a roster checks its mark.
      */
     void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver);
+
+    /** Estimates the heap for a roster without loading it. */
+    long heapBytes(RosterId roster);
 
     /**
      * Writes all checkpoints in one transaction, or none. After a {@link StoreException}, the transaction may have committed, or may still commit.

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,8 @@ final class GroupCommit {
     private final CommitLoop loop;
     private final FencedTable table;
     private final RosterRequests requests;
+    private final SaveBacklog backlog = new SaveBacklog();
+    private final Map<RosterId, Long> savedNumbers = new ConcurrentHashMap<>();
 
     /** The rejected workers that the log has named. */
     private final Set<WorkerId> logged = new HashSet<>();
@@ -43,13 +46,13 @@ final class GroupCommit {
     }
 
     /**
-     * Saves the rosters that answer in time. If the store rejects some workers, it repeats the transaction without them.
+     * Saves the rosters that answer in time, and fit into the transaction. If the store rejects some workers, it repeats the transaction without them.
      *
      * @return false if the gate or the store has refused the save; the rosters must be compared then
      */
     boolean save(Collection<RosterId> ids, Permit permit) {
         long start = loop.nanoTime.getAsLong();
-        Map<RosterId, RosterCheckpoint> checkpoints = takeCheckpoints(ids, Map.of());
+        Map<RosterId, RosterCheckpoint> checkpoints = backlog.next(ids, some -> takeCheckpoints(some, Map.of()));
         while (!checkpoints.isEmpty()) {
             // If an instance was lost meanwhile, Hazelcast may have returned checkpoints that no backup has
             Permit present = loop.instances().gate().permit();
@@ -60,6 +63,7 @@ final class GroupCommit {
             FencedTable.Outcome outcome = table.commit(present.epoch(), checkpoints, loop.clock.millis());
             hasFailed = false;
             if (outcome instanceof FencedTable.Committed) {
+                loop.outages.committed();
                 BatchScope.run(() -> committed(checkpoints, present.epoch(), start));
                 return true;
             }
@@ -74,6 +78,16 @@ final class GroupCommit {
             checkpoints.putAll(takeCheckpoints(rejected.rows().keySet(), rejected.rows()));
         }
         return true;
+    }
+
+    /** Whether rosters wait for the next {@link #save}, because they did not fit into the last. */
+    boolean hasBacklog() {
+        return !backlog.isEmpty();
+    }
+
+    /** Any thread may call it. */
+    long savedNumber(RosterId id) {
+        return savedNumbers.getOrDefault(id, 0L);
     }
 
     /** Whether the last commit has thrown an exception. */
@@ -97,6 +111,7 @@ final class GroupCommit {
             // Tells the roster that it is saved. If this command gets lost, the store refuses the next save, and the
             // roster is compared
             requests.fireAndForget(id, new SaveCommand.Compare(saved.from(), saved.to(), epoch));
+            savedNumbers.put(id, saved.to().number());
             if (!saved.workers().isEmpty()) {
                 loop.lostRows.saved(id, saved.workers().get(saved.workers().size() - 1));
             }

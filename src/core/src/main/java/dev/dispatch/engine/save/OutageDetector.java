@@ -1,6 +1,7 @@
 package dev.dispatch.engine.save;
 
 import dev.dispatch.engine.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.engine.sql.WaitListener;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -10,10 +11,12 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Decides when the store of an application counts as away: after two failures in a row, or while it does not answer. It logs one warning for
- * each outage. The {@link CommitLoop} reports to it, and any thread may ask it.
+ * Decides when the store of an application counts as away: after two failures in a row, or while it is silent. Silence is one long wait
+ * for a connection, a statement or a commit. The work between those waits never counts, however long a save takes.
+ *
+ * <p>It logs one warning for each outage. The {@link CommitLoop} reports to it, and any thread may ask it.
  */
-final class OutageDetector {
+final class OutageDetector implements WaitListener {
 
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
@@ -39,6 +42,7 @@ final class OutageDetector {
     private final String effect;
     private final String silenceMessage;
     private final LongSupplier nanoTime;
+    private volatile @Nullable Thread loop;
     private volatile long waitingSince = NOT_WAITING;
     private volatile @Nullable String failureMessage;
 
@@ -47,7 +51,7 @@ final class OutageDetector {
     private long slowWaitNoticedAt;
     private long nextSilenceWarningAt;
     private boolean hasWarned;
-    private boolean hasLastStepSucceeded;
+    private boolean toleratesFailure;
 
     OutageDetector(Acknowledge acknowledge, LongSupplier nanoTime) {
         this.maxSilence = acknowledge == Acknowledge.STORED ? SILENCE_IF_STORED : SILENCE;
@@ -59,32 +63,48 @@ final class OutageDetector {
         this.nextSilenceWarningAt = nanoTime.getAsLong();
     }
 
-    /** From now on, the loop may be waiting for the store. */
-    void beginWait() {
-        waitingSince = nanoTime.getAsLong();
+    /** Only the waits of the calling thread count from now on. Other threads may share its database. */
+    void watchThisThread() {
+        loop = Thread.currentThread();
     }
 
-    /** The loop pauses, or waits for other instances. */
-    void endWait() {
-        waitingSince = NOT_WAITING;
+    @Override
+    public void beginWait() {
+        if (Thread.currentThread().equals(loop)) {
+            waitingSince = nanoTime.getAsLong();
+        }
+    }
+
+    @Override
+    public synchronized void endWait() {
+        if (Thread.currentThread().equals(loop)) {
+            toleratesFailure &= !isSilentFor(SILENCE);
+            waitingSince = NOT_WAITING;
+        }
     }
 
     synchronized void failed(String reason) {
         String message = "%s, because the store is away: %s".formatted(effect, reason);
-        if (hasLastStepSucceeded && !isSilentFor(SILENCE)) {
+        if (toleratesFailure) {
             log.info("{}; retrying", reason); // a single quick failure is often only a stale connection
         } else if (!message.equals(failureMessage)) {
             log.atLevel(hasWarned ? Level.INFO : Level.WARN).log(StoreStatus.RETRYING, message);
             hasWarned = true;
             failureMessage = message;
         }
-        hasLastStepSucceeded = false;
+        toleratesFailure = false;
     }
 
-    synchronized void succeeded() {
-        hasLastStepSucceeded = true;
-        hasWarned = false;
+    /** Ends an outage with the first commit, although the loop may need long to catch up. */
+    synchronized void committed() {
+        toleratesFailure = true;
         failureMessage = null;
+    }
+
+    /** A whole step of the loop has succeeded. */
+    synchronized void succeeded() {
+        committed();
+        hasWarned = false;
     }
 
     /** See {@link StoreStatus#outage}. */

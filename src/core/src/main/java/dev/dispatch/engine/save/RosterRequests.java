@@ -60,7 +60,6 @@ public final class RosterRequests {
 
     private final ServedRosters rosters;
     private final Supplier<Permit> permit;
-    private final OutageDetector outages;
     private final ErrorHandler failures;
     private final LongSupplier nanoTime;
     private final Map<Request<?>, Pending> late = new HashMap<>();
@@ -68,15 +67,9 @@ public final class RosterRequests {
     private long stepAt;
     private boolean isIncomplete;
 
-    RosterRequests(
-            ServedRosters rosters,
-            Supplier<Permit> permit,
-            OutageDetector outages,
-            ErrorHandler failures,
-            LongSupplier nanoTime) {
+    RosterRequests(ServedRosters rosters, Supplier<Permit> permit, ErrorHandler failures, LongSupplier nanoTime) {
         this.rosters = rosters;
         this.permit = permit;
-        this.outages = outages;
         this.failures = failures;
         this.nanoTime = nanoTime;
     }
@@ -131,7 +124,6 @@ public final class RosterRequests {
     }
 
     private <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf, long graceMillis) {
-        outages.endWait();
         long present = permit.get().since();
         if (present != since) {
             late.clear(); // an instance was lost, so these answers may lack the confirmation of a backup
@@ -162,7 +154,6 @@ public final class RosterRequests {
                 isIncomplete = true;
             }
         });
-        outages.beginWait();
         return answers;
     }
 

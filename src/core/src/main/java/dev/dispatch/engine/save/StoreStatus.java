@@ -36,6 +36,8 @@ public final class StoreStatus {
     private volatile long progressAt = Long.MIN_VALUE;
     private volatile @Nullable String failure;
     private volatile long failingSince;
+    private volatile @Nullable String heapShortage;
+    private volatile boolean thinsOutTurns;
 
     public StoreStatus(Meters meters) {
         errors = meters.counter("dispatch.store.errors", "Failed attempts to use the store");
@@ -102,6 +104,27 @@ public final class StoreStatus {
     public @Nullable String outage() {
         OutageDetector detector = outages;
         return detector == null ? null : detector.outage();
+    }
+
+    /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */
+    public @Nullable String heapShortage() {
+        return heapShortage;
+    }
+
+    void setHeapShortage(@Nullable String shortage) {
+        if (shortage != null && heapShortage == null) {
+            log.warn("{}", shortage);
+        }
+        heapShortage = shortage;
+    }
+
+    /** Whether this instance takes more turns than it saves each second; see {@link TurnSaveRate}. */
+    public boolean thinsOutTurns() {
+        return thinsOutTurns;
+    }
+
+    void setThinsOutTurns(boolean thinsOut) {
+        thinsOutTurns = thinsOut;
     }
 
     /** Only an application has a detector. It is told of each success and failure, and decides which failures are worth a warning. */

@@ -26,7 +26,9 @@ public interface StoreTable {
      * @param loaded the rosters that this instance owns and has loaded
      * @return the loaded rosters that need a full save
      */
-    Set<RosterId> maintain(Set<RosterId> loaded, long now);
+    default Set<RosterId> maintain(Set<RosterId> loaded, long now) {
+        return Set.of();
+    }
 
     /** Whether this instance, which owns these rosters, creates a deleted file again. Only one instance may. */
     boolean createsFile(Set<RosterId> own);

@@ -94,7 +94,7 @@ public final class ApplicationDatabase {
 
     /** Returns the access to these tables. Does not connect. */
     public Database withTables(TableNames names) {
-        return new Database(connections, this::dialect, PLACE, names, new NetworkTimeout(networkTimeout, false));
+        return new Database(connections, this::dialect, PLACE, names, new NetworkTimeout(networkTimeout, false), true);
     }
 
     private static StoreException translate(SQLException failure) {

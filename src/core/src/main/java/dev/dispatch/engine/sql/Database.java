@@ -35,30 +35,55 @@ public class Database {
     private final TableNames names;
 
     private final NetworkTimeout timeout;
+    private final boolean needsPrimary;
+    private volatile WaitListener waits = WaitListener.NONE;
 
     /** Does not connect. */
     public Database(DataSource dataSource, Dialect dialect, String place, TableNames names) {
-        this(dataSource, () -> dialect, place, names, NetworkTimeout.NONE);
+        this(dataSource, () -> dialect, place, names, NetworkTimeout.NONE, false);
     }
 
-    Database(DataSource dataSource, Supplier<Dialect> dialect, String place, TableNames names, NetworkTimeout timeout) {
+    Database(
+            DataSource dataSource,
+            Supplier<Dialect> dialect,
+            String place,
+            TableNames names,
+            NetworkTimeout timeout,
+            boolean needsPrimary) {
         this.dataSource = dataSource;
         this.dialect = dialect;
         this.place = place;
         this.names = names;
         this.timeout = timeout;
+        this.needsPrimary = needsPrimary;
+    }
+
+    /** Sets the listener of this database, and of the views that are made afterwards. */
+    public void reportWaitsTo(WaitListener listener) {
+        waits = listener;
+    }
+
+    /** Returns a view of this database that fails on a server that accepts no writes, because its rows may be stale. */
+    public Database onlyOnPrimary() {
+        return view(dataSource, timeout, true);
     }
 
     /** Returns a view of this database that waits at most this long for an answer, even if a connection has a longer timeout. */
     public Database withStrictTimeout(Duration duration) {
-        return new Database(dataSource, dialect, place, names, new NetworkTimeout(duration, true));
+        return view(dataSource, new NetworkTimeout(duration, true), needsPrimary);
     }
 
     /** Returns a view of this database that keeps no connection open between its calls. */
     public Database withoutIdleConnections() {
         return dataSource instanceof ConnectionPool own
-                ? new Database(Objects.requireNonNull(own.getTargetDataSource()), dialect, place, names, timeout)
+                ? view(Objects.requireNonNull(own.getTargetDataSource()), timeout, needsPrimary)
                 : this;
+    }
+
+    private Database view(DataSource source, NetworkTimeout limit, boolean onlyOnPrimary) {
+        Database view = new Database(source, dialect, place, names, limit, onlyOnPrimary);
+        view.waits = waits;
+        return view;
     }
 
     /** Whether the connections come from the pool of the application. */
@@ -81,7 +106,7 @@ public class Database {
 
     /** Runs statements in a transaction that only reads. */
     public <T> T read(Function<JdbcTemplate, T> statements) {
-        return run(jdbc -> jdbc.execute("BEGIN"), statements, result -> true, jdbc -> {});
+        return run(jdbc -> jdbc.execute("BEGIN"), checked(statements), result -> true, jdbc -> {});
     }
 
     /**
@@ -129,7 +154,7 @@ public class Database {
             Function<JdbcTemplate, T> statements,
             Predicate<T> commits,
             Consumer<JdbcTemplate> end) {
-        return query(jdbc -> {
+        return withConnection(jdbc -> {
             T result;
             try {
                 begin.accept(jdbc);
@@ -151,18 +176,33 @@ public class Database {
 
     /** Runs statements on one connection, without the two round trips of a transaction. */
     public <T> T query(Function<JdbcTemplate, T> statements) {
+        return withConnection(checked(statements));
+    }
+
+    /** Each use checks the server, because a session can outlive its demotion. A transaction that writes fails there by itself. */
+    private <T> Function<JdbcTemplate, T> checked(Function<JdbcTemplate, T> statements) {
+        return needsPrimary ? jdbc -> dialect().runOnPrimary(jdbc, statements) : statements;
+    }
+
+    private <T> T withConnection(Function<JdbcTemplate, T> statements) {
+        waits.beginWait();
         try (Connection connection = dataSource.getConnection();
                 ConnectionSettings settings = new ConnectionSettings(connection, timeout)) {
             settings.apply();
-            JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql));
+            waits.endWait();
+            JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql), waits);
             if (!names.isLocated()) {
                 names.locate(this, jdbc);
             }
-            return statements.apply(jdbc);
+            T result = statements.apply(jdbc);
+            waits.beginWait(); // restoring the settings can take a round trip
+            return result;
         } catch (StoreException e) {
             throw e;
         } catch (SQLException | RuntimeException e) {
             throw translate(e);
+        } finally {
+            waits.endWait();
         }
     }
 

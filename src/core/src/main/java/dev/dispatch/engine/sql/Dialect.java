@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -38,6 +40,8 @@ public abstract class Dialect {
     /** How long a save waits for a lock. It outlasts the locks of a frozen instance. */
     static final Duration SAVE_LOCK_TIMEOUT = SAVE_IDLE_TIMEOUT.plusSeconds(1);
 
+    private static final Pattern OFF = Pattern.compile("(?i)(0|off)+");
+
     /** The folder of the scripts. */
     public final String name;
 
@@ -63,6 +67,20 @@ public abstract class Dialect {
 
     /** Restores the session after {@link #beginWrite} or {@link #beginSave}, and the end of its transaction. */
     void endWrite(JdbcTemplate jdbc) {}
+
+    /** Runs statements, and fails unless their server accepts writes. An embedded database has no replicas. */
+    <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
+        return statements.apply(jdbc);
+    }
+
+    /** Fails unless all settings in this expression are off. The alias lets a proxy route the query like those of our tables. */
+    static void requireWritable(JdbcTemplate jdbc, String readOnlySettings) {
+        jdbc.query("SELECT " + readOnlySettings + " AS dispatch_read_only", row -> {
+            if (!OFF.matcher(row.getString(1)).matches()) {
+                throw new SQLException("the server is read-only, like a standby or a former primary", "25006");
+            }
+        });
+    }
 
     /** The names of all tables in a schema. */
     abstract List<String> tables(JdbcTemplate jdbc, @Nullable String schema);

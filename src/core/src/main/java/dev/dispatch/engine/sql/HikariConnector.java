@@ -32,6 +32,9 @@ record HikariConnector(HikariDataSource pool) {
     private static final Pattern PRIVATE =
             Pattern.compile("jdbc:sqlite:(|:memory:.*|file::memory:.*|.*mode=memory.*)|jdbc:h2:mem:(;.*)?");
 
+    /** The pool logs in ahead of time, so its own timeout can be shorter than a login. */
+    private static final long MIN_LOGIN_MILLIS = 5_000;
+
     /** Empty for another pool, and for a decorator or subclass, which may choose the schema or the user of a connection. */
     static Optional<HikariConnector> of(DataSource source) {
         return source instanceof HikariDataSource pool // also a scoped proxy, whose target can change
@@ -62,9 +65,9 @@ record HikariConnector(HikariDataSource pool) {
         };
     }
 
-    /** Waits no longer than the pool would. A driver can wait for ever for a server that has accepted the connection. */
+    /** Waits for a limited time, because a driver can wait for ever for a server that has accepted the connection. */
     Connection connect(Duration atMost) throws SQLException {
-        long millis = Math.min(pool.getConnectionTimeout(), atMost.toMillis());
+        long millis = Math.min(Math.max(MIN_LOGIN_MILLIS, pool.getConnectionTimeout()), atMost.toMillis());
         CompletableFuture<Connection> attempt = new CompletableFuture<>();
         Thread thread = new Thread(() -> connect(attempt, millis), "worker-store-connect");
         thread.setDaemon(true);

@@ -1,6 +1,7 @@
 package dev.dispatch.engine.sql;
 
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataIntegrityViolationException;
@@ -28,6 +30,8 @@ public class MysqlDialect extends Dialect {
 
     /** Rows of this size fit into any usable {@code max_allowed_packet}, so their save does not ask for it. */
     private static final int SMALL_BYTES = 1 << 16;
+
+    private static final String READ_ONLY = "CONCAT(@@read_only, @@innodb_read_only)";
 
     private static final List<String> TIMEOUTS =
             List.of("wait_timeout", "innodb_lock_wait_timeout", "lock_wait_timeout");
@@ -54,7 +58,9 @@ public class MysqlDialect extends Dialect {
 
     /** At the default level, locks on gaps would hold up the inserts of other instances and of the application. */
     private static void begin(JdbcTemplate jdbc, String timeouts) {
+        setAutoCommit(jdbc, false); // keeps a driver with several hosts in this session
         jdbc.execute(KEEP_TIMEOUTS + timeouts);
+        requireWritable(jdbc, READ_ONLY); // a read-only server accepts the writes of an administrator
         jdbc.execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
         jdbc.execute("START TRANSACTION");
     }
@@ -62,6 +68,23 @@ public class MysqlDialect extends Dialect {
     @Override
     void endWrite(JdbcTemplate jdbc) {
         jdbc.execute(RESTORE_TIMEOUTS);
+        setAutoCommit(jdbc, true);
+    }
+
+    private static void setAutoCommit(JdbcTemplate jdbc, boolean isOn) {
+        jdbc.execute((Connection connection) -> {
+            connection.setAutoCommit(isOn);
+            return connection;
+        });
+    }
+
+    /** Checks twice, because Connector/J can return to its first host between two statements. */
+    @Override
+    <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
+        requireWritable(jdbc, READ_ONLY);
+        T result = statements.apply(jdbc);
+        requireWritable(jdbc, READ_ONLY);
+        return result;
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -43,6 +44,12 @@ public final class PostgresqlDialect extends Dialect {
         pipeline.add(SET_IDLE_TIMEOUT + SAVE_IDLE_TIMEOUT.toMillis());
         pipeline.add("SET LOCAL lock_timeout = " + SAVE_LOCK_TIMEOUT.toMillis());
         pipeline.add(PostgresqlStatements.onPrimary(KEEP_PLANS));
+    }
+
+    @Override
+    <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
+        requireWritable(jdbc, "current_setting('transaction_read_only')");
+        return statements.apply(jdbc);
     }
 
     @Override

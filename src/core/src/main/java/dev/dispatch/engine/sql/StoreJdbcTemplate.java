@@ -19,9 +19,14 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
     /** A batch has one timeout, but a driver may need a round trip for each row. */
     private static final int BATCH_ROWS = 200;
 
-    public StoreJdbcTemplate(Connection connection, UnaryOperator<String> rewrite) throws SQLException {
+    public StoreJdbcTemplate(Connection connection, UnaryOperator<String> rewrite, WaitListener waits)
+            throws SQLException {
         Interceptor interceptor = new Interceptor(
-                connection, rewrite, new StatementTimeout(connection), PostgresqlStatements.appliesTo(connection));
+                connection,
+                rewrite,
+                new StatementTimeout(connection),
+                waits,
+                PostgresqlStatements.appliesTo(connection));
         setDataSource(new SingleConnectionDataSource(interceptor.as(Connection.class), false));
     }
 
@@ -36,7 +41,11 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
 
     /** The handler of a proxy for a connection, or for one of its statements. */
     private record Interceptor(
-            Object target, UnaryOperator<String> rewrite, StatementTimeout timeout, boolean isPostgresql)
+            Object target,
+            UnaryOperator<String> rewrite,
+            StatementTimeout timeout,
+            WaitListener waits,
+            boolean isPostgresql)
             implements InvocationHandler {
         <T> T as(Class<T> type) {
             return type.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {type}, this));
@@ -59,16 +68,21 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
                 if (needsFreshPlan) {
                     PostgresqlStatements.planEachTime(statement);
                 }
-                return new Interceptor(statement, rewrite, timeout, isPostgresql).as(method.getReturnType());
+                return new Interceptor(statement, rewrite, timeout, waits, isPostgresql).as(method.getReturnType());
             }
             return result;
         }
 
         private @Nullable Object call(Method method, Object @Nullable [] arguments) throws Throwable {
+            boolean mayWait = target instanceof Connection || method.getName().startsWith("execute");
+            WaitListener listener = mayWait ? waits : WaitListener.NONE;
+            listener.beginWait();
             try {
                 return method.invoke(target, arguments);
             } catch (InvocationTargetException e) {
                 throw e.getTargetException();
+            } finally {
+                listener.endWait();
             }
         }
     }

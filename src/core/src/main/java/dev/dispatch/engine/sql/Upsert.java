@@ -2,6 +2,7 @@ package dev.dispatch.engine.sql;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -14,6 +15,7 @@ public final class Upsert {
     private final List<String> names;
     private final int keys;
     private final String where;
+    private final Set<String> kept;
     private final Map<List<?>, String> statements = new ConcurrentHashMap<>();
 
     /** Always replaces a row. */
@@ -29,11 +31,21 @@ public final class Upsert {
      * @param condition when the new row {@code excluded} replaces the stored row {@code old}
      */
     public Upsert(String table, String columns, int keys, @Nullable String condition) {
+        this(table, columns, keys, condition == null ? "" : " WHERE " + condition, Set.of());
+    }
+
+    private Upsert(String table, String columns, int keys, String where, Set<String> kept) {
         this.table = table;
         this.columns = columns;
         this.names = List.of(columns.split(", "));
         this.keys = keys;
-        this.where = condition == null ? "" : " WHERE " + condition;
+        this.where = where;
+        this.kept = kept;
+    }
+
+    /** This statement, but a stored row keeps the value of one column. */
+    public Upsert keeping(String column) {
+        return new Upsert(table, columns, keys, where, Set.of(column));
     }
 
     /** Begins a query for all columns. */
@@ -63,7 +75,8 @@ public final class Upsert {
 
     /** Assigns the columns outside the key from the row {@code excluded}. */
     String assignments() {
-        return join(names.subList(keys, names.size()), "%1$s = excluded.%1$s", ", ");
+        return join(
+                names.stream().skip(keys).filter(name -> !kept.contains(name)).toList(), "%1$s = excluded.%1$s", ", ");
     }
 
     /** The statement of PostgreSQL and SQLite, for the rows of a VALUES clause or a query. */

@@ -1,39 +1,45 @@
 package dev.dispatch.engine.store;
 
-import static dev.dispatch.engine.store.WorkerColumn.UPSERT;
-
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.save.StoreTable;
 import dev.dispatch.engine.sql.Database;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** Deletes the rows of finished and terminated workers when their retention is over. Not thread-safe. */
-final class EndedWorkerCleanup {
+/** Deletes the rows of finished and terminated workers when their retention is over, kind by kind. Not thread-safe. */
+final class EndedWorkerCleanup implements FencedTable.Cleanup {
     /** How many ended workers of a kind are kept. Those that ended within {@link StoreTable#ENDS_MILLIS} are kept in any case. */
     static final int MAX_KEPT = 1_000_000;
 
-    /** A larger deletion would keep other instances from writing to SQLite for too long. */
-    private static final int MAX_DELETED = 50_000;
+    /** Counting this many entries of the index costs about as much as deleting one row. */
+    private static final int COUNTED_PER_ROW = 50;
 
-    private static final long CLEANUP_MILLIS = 600_000;
+    private static final long INTERVAL_MILLIS = 600_000;
 
-    private final Database database;
+    /**
+     * The rest of the work for one kind.
+     *
+     * @param before the workers that ended at or after this time are counted already, and stay
+     * @param uncounted how many earlier workers may stay too; if 0, the deletion can begin
+     */
+    private record Pass(String kind, long before, int uncounted) {}
+
+    private final Supplier<Database> connections;
+    private final Deque<Pass> passes = new ArrayDeque<>();
     private Map<String, Duration> keptFor = Map.of();
     private int maxKept = MAX_KEPT;
-    private long cleanedAt;
+    private long startedAt;
 
-    /** While a cleanup lasts, it deletes the rows of each kind that ended before this time. */
-    private final Map<String, Long> cutOffs = new TreeMap<>();
-
-    EndedWorkerCleanup(Database database) {
-        this.database = database;
+    EndedWorkerCleanup(Supplier<Database> connections) {
+        this.connections = connections;
     }
 
     /** Sets how long the ended workers of each kind are kept, and how many of them at most. */
@@ -42,51 +48,49 @@ final class EndedWorkerCleanup {
         maxKept = rows;
     }
 
-    /** Begins a cleanup of these rosters every ten minutes, or goes on with it. Each call deletes {@link #MAX_DELETED} rows at most. */
-    void deleteOld(Set<RosterId> rosters, long now) {
-        Map<String, List<Integer>> keys = rosters.stream()
+    @Override
+    public boolean runBatch(Set<RosterId> loaded, int rows, long now) {
+        Map<String, List<Integer>> keys = loaded.stream()
                 .collect(Collectors.groupingBy(RosterId::kind, Collectors.mapping(RosterId::key, Collectors.toList())));
-        boolean isDue = !keys.isEmpty() && Math.abs(now - cleanedAt) > CLEANUP_MILLIS;
-        cutOffs.keySet().retainAll(keys.keySet());
-        if (!isDue && cutOffs.isEmpty()) {
-            return;
+        if (Math.abs(now - startedAt) > INTERVAL_MILLIS) {
+            startedAt = now;
+            passes.clear();
+            keys.keySet().forEach(kind -> passes.add(new Pass(kind, Long.MAX_VALUE, maxKept)));
         }
-        int deleted = database.cleanUp(jdbc -> {
-            if (isDue) {
-                keys.keySet().forEach(kind -> cutOffs.put(kind, cutOff(jdbc, kind, now)));
+        Pass pass = passes.poll();
+        if (pass != null && keys.containsKey(pass.kind())) {
+            passes.add(pass); // after a failure, the other kinds come first
+            if (pass.uncounted() > 0) {
+                passes.addFirst(count(pass, Math.min(pass.uncounted(), COUNTED_PER_ROW * rows), now));
+            } else if (delete(pass, keys.get(pass.kind()), rows, now) == rows) {
+                passes.addFirst(pass);
             }
-            return delete(jdbc, keys);
-        });
-        cleanedAt = isDue ? now : cleanedAt;
-        if (deleted < MAX_DELETED) {
-            cutOffs.clear();
+            passes.removeLast();
         }
+        return !passes.isEmpty();
     }
 
-    private long cutOff(JdbcTemplate jdbc, String kind, long now) {
-        long since = now - keptFor.getOrDefault(kind, Duration.ZERO).toMillis();
-        String earliestKept = "SELECT ended_at FROM dispatch_workers WHERE kind = ? AND ended_at >= ?"
+    private Pass count(Pass pass, int rows, long now) {
+        Database database = connections.get();
+        long since = now - keptFor.getOrDefault(pass.kind(), Duration.ZERO).toMillis();
+        String select = "SELECT ended_at FROM dispatch_workers WHERE kind = ? AND ended_at >= ? AND ended_at < ?"
                 + WorkerQueries.latestEndFirst(database.dialect())
-                + database.dialect().limit(1, maxKept - 1);
-        long cutOff = jdbc.queryForList(earliestKept, Long.class, kind, since).stream()
-                .findFirst()
-                .orElse(since);
-        return Math.min(cutOff, now - StoreTable.ENDS_MILLIS);
+                + database.dialect().limit(1, rows - 1);
+        List<Long> last = database.query(
+                jdbc -> jdbc.query(select, (row, index) -> row.getLong(1), pass.kind(), since, pass.before()));
+        return last.isEmpty()
+                ? new Pass(pass.kind(), since, 0)
+                : new Pass(pass.kind(), last.get(0), pass.uncounted() - rows);
     }
 
-    private int delete(JdbcTemplate jdbc, Map<String, List<Integer>> keys) {
+    private int delete(Pass pass, List<Integer> keys, int rows, long now) {
+        Database database = connections.get();
         String condition = "kind = :kind AND ended_at < :time AND roster IN (:keys)";
-        int deleted = 0;
-        for (Map.Entry<String, Long> kind : cutOffs.entrySet()) {
-            if (deleted < MAX_DELETED) {
-                deleted += JdbcClient.create(jdbc)
-                        .sql(database.dialect().delete(UPSERT, condition, MAX_DELETED - deleted))
-                        .param("kind", kind.getKey())
-                        .param("time", kind.getValue())
-                        .param("keys", keys.get(kind.getKey()))
-                        .update();
-            }
-        }
-        return deleted;
+        return database.write(jdbc -> JdbcClient.create(jdbc)
+                .sql(database.dialect().delete(WorkerColumn.UPSERT, condition, rows))
+                .param("kind", pass.kind())
+                .param("time", Math.min(pass.before(), now - StoreTable.ENDS_MILLIS))
+                .param("keys", keys)
+                .update());
     }
 }

@@ -4,6 +4,7 @@ import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.roster.RosterId;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
 import dev.dispatch.engine.sql.StoreException;
@@ -11,14 +12,12 @@ import dev.dispatch.engine.sql.Upsert;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -31,9 +30,25 @@ final class MessageTable {
             "id, kind, roster, arrival, name, status, message_type, body, idempotency_key, sent_at, trace, due_at, failures, failing_since, failure",
             1);
 
+    /** For a dead letter whose body is only in the store. */
+    static final Upsert UPSERT_WITHOUT_BODY = UPSERT.keeping("body");
+
+    /** The body of a dead letter whose row the store has lost, as in a restore. */
+    private static final String LOST_BODY = "null";
+
+    private static final String BYTES = "CASE WHEN status = 'DEAD' THEN 0 ELSE octet_length(body) END";
+
+    static final String SUM_BYTES = """
+            SELECT sum(%s + %s + octet_length(name) + coalesce(octet_length(failure), 0)) FROM dispatch_messages WHERE kind = ? AND roster = ?""".formatted(Message.FIXED_BYTES, BYTES);
+
+    private static final String SELECT_PAGE = UPSERT.select()
+            .replace(
+                    "body",
+                    "%1$s AS bytes, CASE WHEN %1$s BETWEEN 1 AND :bytes THEN body END AS body".formatted(BYTES));
+
     private static final long BEFORE_ARRIVALS = -1;
 
-    private record Row(RosterId roster, Envelope envelope) {}
+    private record Row(RosterId roster, Envelope envelope, long bytes) {}
 
     private MessageTable() {}
 
@@ -47,7 +62,7 @@ final class MessageTable {
             message.name(),
             envelope.status().name(),
             EscapedText.escape(message.type()),
-            new String(message.body(), StandardCharsets.UTF_8),
+            message.hasBody() ? new String(message.body(), StandardCharsets.UTF_8) : LOST_BODY,
             EscapedText.escape(message.key()),
             message.sentAt(),
             EscapedText.escape(message.trace()),
@@ -63,7 +78,7 @@ final class MessageTable {
                 readId(row),
                 row.getString("name"),
                 Objects.requireNonNull(EscapedText.unescape(row.getString("message_type"))),
-                row.getString("body").getBytes(StandardCharsets.UTF_8),
+                Objects.toString(row.getString("body"), "").getBytes(StandardCharsets.UTF_8),
                 EscapedText.unescape(row.getString("idempotency_key")),
                 row.getLong("sent_at"),
                 EscapedText.unescape(row.getString("trace")),
@@ -78,7 +93,8 @@ final class MessageTable {
                 Objects.requireNonNullElse(EscapedText.unescape(row.getString("failure")), ""));
         return new Row(
                 new RosterId(row.getString("kind"), row.getInt("roster")),
-                withStatus(envelope, row.getString("status")));
+                withStatus(envelope, row.getString("status")),
+                row.getLong("bytes"));
     }
 
     private static Envelope withStatus(Envelope envelope, String status) {
@@ -109,46 +125,61 @@ final class MessageTable {
                 roster.key()));
     }
 
-    /** Reads the messages of these rosters in the order of their arrival, by keyset pagination. */
-    static Map<RosterId, List<Envelope>> load(
-            Database database, Set<RosterId> rosters, BatchSize batchSize, Runnable afterFullPage) {
-        Map<RosterId, List<Envelope>> messages = new HashMap<>();
-        NavigableSet<RosterId> rest = new TreeSet<>(rosters);
+    /** See {@link StoreReader#findBodies}. */
+    static Map<UUID, byte[]> findBodies(Database database, List<UUID> ids) {
+        return database.query(jdbc -> {
+            Map<UUID, byte[]> bodies = new HashMap<>();
+            JdbcClient.create(jdbc)
+                    .sql("SELECT id, body FROM dispatch_messages WHERE id IN (:ids)")
+                    .param("ids", ids.stream().map(UUID::toString).toList())
+                    .query(row -> {
+                        String body = row.getString("body");
+                        if (!body.equals(LOST_BODY)) {
+                            bodies.put(readId(row), body.getBytes(StandardCharsets.UTF_8));
+                        }
+                    });
+            return bodies;
+        });
+    }
+
+    /** Gives these rosters their messages in the order of arrival, by keyset pagination. The bodies of dead letters stay in the store. */
+    static void load(Database database, Map<RosterId, WorkerRoster> rosters, Runnable afterFullPage) {
+        NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>(rosters);
+        PageSize size = new PageSize();
         long after = BEFORE_ARRIVALS;
         while (!rest.isEmpty()) {
-            int size = batchSize.rows();
-            List<Row> page = readPage(database, rest.first(), after, size);
-            for (Row row : page) {
-                batchSize.observe(row.envelope());
-                if (rest.contains(row.roster())) {
-                    messages.computeIfAbsent(row.roster(), id -> new ArrayList<>())
-                            .add(row.envelope());
+            PageSize.Page<Row> page = readPage(database, rest.firstKey(), after, size);
+            for (Row row : page.rows()) {
+                WorkerRoster roster = rest.get(row.roster());
+                if (roster != null) {
+                    roster.messages().restore(row.envelope());
                 }
             }
-            if (page.size() == size) {
-                Row last = page.get(size - 1);
-                rest.headSet(last.roster()).clear();
-                after = rest.contains(last.roster()) ? last.envelope().position() : BEFORE_ARRIVALS;
+            if (page.isFull()) {
+                Row last = page.last();
+                rest.headMap(last.roster()).clear();
+                after = rest.containsKey(last.roster()) ? last.envelope().position() : BEFORE_ARRIVALS;
                 afterFullPage.run();
             } else if (database.dialect().pagesWithinFirstColumn()) {
-                rest.headSet(new RosterId(rest.first().kind(), Integer.MAX_VALUE))
+                rest.headMap(new RosterId(rest.firstKey().kind(), Integer.MAX_VALUE))
                         .clear();
                 after = BEFORE_ARRIVALS;
             } else {
                 rest.clear();
             }
         }
-        return messages;
     }
 
-    private static List<Row> readPage(Database database, RosterId first, long after, int size) {
+    private static PageSize.Page<Row> readPage(Database database, RosterId first, long after, PageSize size) {
         Dialect dialect = database.dialect();
-        String select = UPSERT.select() + "WHERE " + dialect.afterKey("kind", "roster", "arrival")
-                + " ORDER BY kind, roster, arrival" + dialect.limit(size);
-        return database.queryByIndex(jdbc -> JdbcClient.create(dialect.committedOnly(jdbc))
-                .sql(select)
-                .params(Map.of("kind", first.kind(), "roster", first.key(), "arrival", after))
-                .query((row, index) -> read(row))
-                .list());
+        String select = SELECT_PAGE + "WHERE " + dialect.afterKey("kind", "roster", "arrival")
+                + " ORDER BY kind, roster, arrival";
+        return size.read(
+                (rows, bytes) -> database.queryByIndex(jdbc -> JdbcClient.create(dialect.committedOnly(jdbc))
+                        .sql(select + dialect.limit(rows))
+                        .params(Map.of("kind", first.kind(), "roster", first.key(), "arrival", after, "bytes", bytes))
+                        .query((row, index) -> read(row))
+                        .list()),
+                Row::bytes);
     }
 }

@@ -42,6 +42,7 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
         SAVE_WORKER,
         DELETE_MESSAGE,
         SAVE_MESSAGE,
+        SAVE_MESSAGE_WITHOUT_BODY,
         SAVE_KEY,
         ADD_FOLLOW_UP;
 
@@ -57,6 +58,7 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
                 case SAVE_WORKER -> dialect.upsert(pipeline, WorkerColumn.UPSERT, rows);
                 case DELETE_MESSAGE -> dialect.deleteByKey(pipeline, MessageTable.UPSERT, rows);
                 case SAVE_MESSAGE -> dialect.upsert(pipeline, MessageTable.UPSERT, rows);
+                case SAVE_MESSAGE_WITHOUT_BODY -> dialect.upsert(pipeline, MessageTable.UPSERT_WITHOUT_BODY, rows);
                 case SAVE_KEY -> dialect.upsert(pipeline, KeyTable.UPSERT, rows);
                 case ADD_FOLLOW_UP -> dialect.insert(pipeline, OutboxColumns.INSERT, rows);
             }
@@ -73,7 +75,7 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
         for (Envelope envelope : checkpoint.mail().messages()) {
             changes.add(new RowChange(
                     new WorkerId(roster, envelope.name()),
-                    Statement.SAVE_MESSAGE,
+                    envelope.message().hasBody() ? Statement.SAVE_MESSAGE : Statement.SAVE_MESSAGE_WITHOUT_BODY,
                     envelope.message().heapBytes() + envelope.failure().length(),
                     () -> MessageTable.write(roster, envelope)));
         }
@@ -85,7 +87,7 @@ record RowChange(WorkerId worker, Statement statement, long bytes, Supplier<@Nul
             changes.add(new RowChange(
                     new WorkerId(roster, followUp.name()),
                     Statement.ADD_FOLLOW_UP,
-                    OutboxColumns.bytes(followUp.row()),
+                    followUp.row().heapBytes(),
                     () -> OutboxColumns.write(followUp.row())));
         }
         return changes;

@@ -36,8 +36,8 @@ record StoreConnections(Database saves, Database heartbeats, Database lookups, D
             Database file = new Database(ConnectionPool.to(location, settings, true), Dialect.SQLITE, place, names);
             return new StoreConnections(file, file, file, file);
         }
-        Supplier<Database> server =
-                () -> new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names);
+        Supplier<Database> server = () ->
+                new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names).onlyOnPrimary();
         return of(server.get(), server.get(), server.get());
     }
 

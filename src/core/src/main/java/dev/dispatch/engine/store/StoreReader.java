@@ -10,10 +10,12 @@ import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 
-/** Looks up what only the store knows: ended workers, and the backlog of the outbox. Thread-safe. */
+/** Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox. Thread-safe. */
 public final class StoreReader {
 
     private final Database database;
@@ -55,6 +57,11 @@ public final class StoreReader {
     /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */
     public List<OutboxBacklog> outboxBacklog() {
         return lookUp(new OutboxTable(database)::backlog);
+    }
+
+    /** The bodies of those messages that the store has. Fails as {@link #findEnded} does. */
+    public Map<UUID, byte[]> findBodies(List<UUID> messages) {
+        return messages.isEmpty() ? Map.of() : lookUp(() -> MessageTable.findBodies(database, messages));
     }
 
     /** Whether no valid name can contain this text. A database may refuse such a text as a parameter. */

@@ -61,7 +61,12 @@ enum WorkerColumn {
     SCHEDULE(row -> row.entry.schedule()),
     PLANNED_AT(row -> nullIf(row.entry.plannedAt(), Roster.NEVER)),
     PAUSED(row -> flag(row.entry.paused())),
-    ATTEMPTS(row -> new AttemptsColumn(row.entry.runs(), row.entry.history()).write()),
+    ATTEMPTS(row -> new AttemptsColumn(
+                    row.entry.runs(),
+                    row.entry.crashes(),
+                    row.worker.isAlive() ? row.entry.attempt() : null,
+                    row.entry.history())
+            .write()),
 
     // The last failure
     FAILURES(row -> row.entry.failedAttempts()),
@@ -126,9 +131,9 @@ enum WorkerColumn {
                 TurnHolds.NONE,
                 attempts.runs(),
                 PAUSED.getFlag(row),
-                0,
+                attempts.crashes(),
                 readFailure(row),
-                null,
+                attempts.running(),
                 SCHEDULE.getLong(row),
                 PLANNED_AT.getLongOr(row, Roster.NEVER),
                 EDIT.getInt(row),

@@ -9,6 +9,7 @@ import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxTable;
 import dev.dispatch.engine.outbox.RelayNotifier;
 import dev.dispatch.engine.registry.DurableCallClient;
+import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
@@ -105,6 +106,12 @@ public final class WorkerStore {
                         "0 while the store is away, so that calls are refused or not durable; else 1",
                         null,
                         () -> status.outage() == null ? 1 : 0);
+        failures.meters()
+                .gauge(
+                        "dispatch.store.thinned",
+                        "1 while this instance takes too many turns to save them within a second; else 0",
+                        null,
+                        () -> status.thinsOutTurns() ? 1 : 0);
         WorkerStore store = new WorkerStore(connections, table, outbox, settings, status, failures.of("store"));
         return Optional.of(store.opened());
     }
@@ -123,9 +130,9 @@ public final class WorkerStore {
     }
 
     /** Lets calls reach this store; to be called before {@link #start}. */
-    public void connect(HazelcastInstance member, Instances cluster, Acknowledgments acknowledgments) {
+    public void connect(HazelcastInstance member, Instances cluster, Acknowledgments acknowledgments, HeapBudget heap) {
         this.acknowledgments = acknowledgments;
-        loop.connect(cluster, acknowledgments);
+        loop.connect(cluster, acknowledgments, heap);
         member.getUserContext().put(Committer.KEY, loop);
     }
 

@@ -9,8 +9,10 @@ import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.sql.Database;
+import dev.dispatch.engine.sql.WaitListener;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,6 +28,10 @@ import org.slf4j.LoggerFactory;
  * loads rosters, and {@link SaveTransaction} saves them. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 class WorkerTable implements FencedTable {
+    /** The store cancels a statement one second earlier, so a slow deletion ends before it would count as silence. */
+    private static final Duration CLEANUP_TIMEOUT = Duration.ofMillis(2_500);
+
+    private static final int BATCH_ROWS = 5_000;
     private static final Logger log = LoggerFactory.getLogger(WorkerTable.class);
 
     private final Database database;
@@ -35,9 +41,7 @@ class WorkerTable implements FencedTable {
     private final WorkerRowLoader pages;
     private final EmbeddedDatabaseCommits embedded;
     private final EndedWorkerCleanup cleanup;
-    private final ExpiredKeyCleanup keyCleanup;
     private final QueryableStateMigration stateMigration;
-    private final BatchSize batchSize = new BatchSize();
 
     /** The kinds of this application. Null once the table has been checked for workers of other kinds. */
     private @Nullable Set<String> kindsToCheck;
@@ -54,10 +58,9 @@ class WorkerTable implements FencedTable {
         this.cluster = cluster;
         this.schema = schema;
         this.queries = new WorkerQueries(database);
-        this.pages = new WorkerRowLoader(database, batchSize);
+        this.pages = new WorkerRowLoader(database);
         this.embedded = new EmbeddedDatabaseCommits(database);
-        this.cleanup = new EndedWorkerCleanup(database);
-        this.keyCleanup = new ExpiredKeyCleanup(database);
+        this.cleanup = new EndedWorkerCleanup(this::forCleanup);
         this.stateMigration = new QueryableStateMigration(database);
     }
 
@@ -81,30 +84,39 @@ class WorkerTable implements FencedTable {
         wasOpened = true;
     }
 
-    /** Sets the kinds of this application, with the retention of their ended workers. {@link #maintain} warns once of other kinds. */
+    /** Sets the kinds of this application, with the retention of their ended workers. A cleanup warns once of other kinds. */
     void setKinds(Map<String, Duration> keepEnded) {
         kindsToCheck = keepEnded.keySet();
         cleanup.setRetention(keepEnded, EndedWorkerCleanup.MAX_KEPT);
     }
 
     @Override
-    public Set<RosterId> maintain(Set<RosterId> loaded, long now) {
-        Set<String> known = kindsToCheck;
-        if (known != null) {
-            queries.kinds().stream()
-                    .filter(kind -> !known.contains(kind))
-                    .forEach(kind -> log.warn(
-                            "{} has workers of {}, but this application has no such Worker bean; they wait",
-                            database.place,
-                            kind));
-            kindsToCheck = null;
-        }
+    public void reportWaitsTo(WaitListener listener) {
+        database.reportWaitsTo(listener);
+    }
 
-        cleanup.deleteOld(loaded, now);
-        if (!loaded.isEmpty()) {
-            keyCleanup.deleteExpired(now);
+    @Override
+    public List<Cleanup> cleanups() {
+        return List.of((loaded, rows, now) -> warnOfOtherKinds(), cleanup, new ExpiredKeyCleanup(this::forCleanup));
+    }
+
+    private Database forCleanup() {
+        return database.withStrictTimeout(CLEANUP_TIMEOUT);
+    }
+
+    private boolean warnOfOtherKinds() {
+        Set<String> known = kindsToCheck;
+        kindsToCheck = null;
+        if (known != null) {
+            new WorkerQueries(forCleanup())
+                    .kinds().stream()
+                            .filter(kind -> !known.contains(kind))
+                            .forEach(kind -> log.warn(
+                                    "{} has workers of {}, but this application has no such Worker bean; they wait",
+                                    database.place,
+                                    kind));
         }
-        return Set.of();
+        return false;
     }
 
     /** Each kind has a roster with the key 0, and one instance owns all of those. */
@@ -115,7 +127,7 @@ class WorkerTable implements FencedTable {
 
     @Override
     public int batchSize() {
-        return batchSize.rows();
+        return BATCH_ROWS;
     }
 
     /** Keeps the marks in memory, so that tests that share a database and kinds do not fence each other. Must precede the first load. */
@@ -143,8 +155,6 @@ class WorkerTable implements FencedTable {
                 return new StaleMark();
             }
             commit.addRows(roster.getKey(), checkpoint);
-            checkpoint.workers().forEach(batchSize::observe);
-            checkpoint.mail().messages().forEach(batchSize::observe);
         }
         Outcome outcome = embedded.run(commit);
         if (isolated != null && outcome instanceof Committed) {
@@ -164,5 +174,10 @@ class WorkerTable implements FencedTable {
             empty.keySet().forEach(roster -> stateMigration.runIfPending(roster.kind()));
         }
         pages.fill(empty, now, receiver);
+    }
+
+    @Override
+    public long heapBytes(RosterId roster) {
+        return pages.heapBytes(roster);
     }
 }

@@ -75,14 +75,14 @@ final class AttemptControl {
     }
 
     /** Interrupts an attempt that has run for longer than its timeout. If the attempt still runs at the next call, logs once that it is stuck. */
-    synchronized void enforceTimeout(WorkerKind<?> kind, String worker, long now) {
-        if (thread == null || now - beganAt <= kind.settingsOf(worker).timeout().toMillis() || isStuck) {
+    synchronized void enforceTimeout(WorkerKind<?> kind, String worker, long ranMillis) {
+        if (thread == null || ranMillis <= kind.settingsOf(worker).timeout().toMillis() || isStuck) {
             return;
         }
         if (interruption == null) {
             isTimedOut = true;
             interrupt("Interrupted after %d s, the limit of %s"
-                    .formatted((now - beganAt) / 1_000, kind.timeoutSetting(worker)));
+                    .formatted(ranMillis / 1_000, kind.timeoutSetting(worker)));
         } else {
             isStuck = true;
             log.warn(

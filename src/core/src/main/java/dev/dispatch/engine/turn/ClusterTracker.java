@@ -2,8 +2,10 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.RosterClient;
+import dev.dispatch.engine.roster.application.WorkerRoster;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +20,7 @@ final class ClusterTracker {
     private boolean isSuspended;
     private Set<UUID> processes = Set.of();
     private boolean isOutnumbered;
+    private long clockOffset;
 
     /** {@code interruptTurns} takes the reason. */
     ClusterTracker(RosterClient client, RosterLinks links, Consumer<String> interruptTurns) {
@@ -55,6 +58,15 @@ final class ClusterTracker {
             isOutnumbered = client.instances().isOutnumbered();
             links.forEach(RosterLink::resync);
             links.invalidate();
+        }
+    }
+
+    /** Tells the rosters of a step of the wall clock, so that their holds and retries keep their lengths. */
+    void checkClock(long now) {
+        long offset = now - TimeUnit.NANOSECONDS.toMillis(client.nanoTime().getAsLong());
+        if (Math.abs(offset - clockOffset) > WorkerRoster.MIN_CLOCK_STEP_MILLIS) {
+            clockOffset = offset;
+            links.forEach(RosterLink::resync);
         }
     }
 

@@ -31,6 +31,11 @@ public final class CurrentTurn {
         running.requests.addFollowUp(row);
     }
 
+    /** The heap for the changes that the running turns of this process have requested. */
+    public static long bytesOfAllFollowUps() {
+        return TurnRequests.BYTES_IN_PROCESS.sum();
+    }
+
     static void enter(RunningTurn<?> turn) {
         TURN.set(turn);
     }

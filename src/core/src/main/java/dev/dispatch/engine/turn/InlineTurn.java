@@ -7,6 +7,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * An attempt that has run in the calling thread, without a {@link TurnLoop}. The test kit takes its turns in this way.
@@ -24,7 +25,8 @@ public record InlineTurn(TurnResult result, List<Throwable> thrown) {
             WorkerKind<S> kind, List<WorkerSnapshot> due, Set<Long> withdrawn, InstantSource clock) {
         List<InlineTurn> ended = new ArrayList<>();
         for (WorkerSnapshot worker : due) {
-            RunningTurn<S> turn = new RunningTurn<>(kind, 0, worker, withdrawn, null, clock);
+            RunningTurn<S> turn = new RunningTurn<>(
+                    kind, 0, worker, withdrawn, null, clock, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
             if (turn.run(null)) {
                 CauseChain causes = turn.failedWith();
                 ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));

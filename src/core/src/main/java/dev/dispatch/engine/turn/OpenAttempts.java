@@ -73,8 +73,8 @@ final class OpenAttempts {
         byToken.values().forEach(turn -> turn.control.interrupt(reason));
     }
 
-    void enforceTimeouts(long now) {
-        byToken.values().forEach(turn -> turn.enforceTimeout(now));
+    void enforceTimeouts() {
+        byToken.values().forEach(RunningTurn::enforceTimeout);
     }
 
     boolean removeAbandoned() {

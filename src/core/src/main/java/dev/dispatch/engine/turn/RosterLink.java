@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
 import dev.dispatch.engine.roster.Placement;
 import dev.dispatch.engine.roster.Roster;
@@ -9,7 +10,6 @@ import dev.dispatch.engine.roster.application.TurnResults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,22 +169,22 @@ final class RosterLink {
     /** Creates the next exchange, with all buffered results. The caller must send it. */
     Exchange beginExchange(
             Placement here,
-            UUID process,
-            String host,
+            Instances instances,
             Exchange.@Nullable Request request,
             long firstToken,
             long epoch,
             boolean isStopping) {
         inFlight = new Exchange(
                 here,
-                process,
-                host,
+                instances.process(),
+                instances.host(),
                 isOwn ? request : null,
                 firstToken,
                 TurnResults.of(undelivered),
                 attempts.tokens(),
                 epoch,
-                isStopping);
+                isStopping,
+                instances.clusterTime());
         undelivered.clear();
         deliverAt = Roster.NEVER;
         needsSync = false;
@@ -221,11 +221,11 @@ final class RosterLink {
     void enforceTimeouts(long now) {
         needsSync |= attempts.removeAbandoned();
         deliverAt = undelivered.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back
-        if (inFlight != null && now - sentAt() > timeoutMillis) {
+        if (inFlight != null && Math.abs(now - sentAt()) > timeoutMillis) {
             adaptTimeout(now);
             resync();
         }
-        attempts.enforceTimeouts(now);
+        attempts.enforceTimeouts();
     }
 
     private void adaptTimeout(long now) {

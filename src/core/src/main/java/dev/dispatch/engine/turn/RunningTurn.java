@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +52,7 @@ final class RunningTurn<S> implements Turn {
     private final WorkerEntry.Attempt attempt;
     private final Set<Long> withdrawn;
     private final InstantSource clock;
+    private final LongSupplier nanoTime;
     private final TurnTask<S> task;
     private final List<TryArgument> arguments = new ArrayList<>(2);
     private @Nullable String id;
@@ -58,6 +60,7 @@ final class RunningTurn<S> implements Turn {
     private volatile @Nullable PoolTicket poolTicket;
 
     private boolean wasAttempted;
+    private volatile long startNanos;
     private long nanos;
     private @Nullable CauseChain failedWith;
     private volatile @Nullable TurnResult result;
@@ -69,7 +72,8 @@ final class RunningTurn<S> implements Turn {
             WorkerSnapshot worker,
             Set<Long> withdrawn,
             @Nullable StoredKeys keys,
-            InstantSource clock) {
+            InstantSource clock,
+            LongSupplier nanoTime) {
         this.rosterKey = rosterKey;
         this.kind = kind;
         this.worker = worker;
@@ -77,6 +81,7 @@ final class RunningTurn<S> implements Turn {
         this.attempt = Objects.requireNonNull(entry.attempt());
         this.withdrawn = withdrawn;
         this.clock = clock;
+        this.nanoTime = nanoTime;
         this.task = entry.isReceiving() ? new MessageTask<>(kind, worker, keys) : new ScheduledTask<>(kind, worker);
     }
 
@@ -87,11 +92,11 @@ final class RunningTurn<S> implements Turn {
      */
     boolean run(@Nullable PoolTicket ticket) {
         poolTicket = ticket;
+        startNanos = nanoTime.getAsLong();
         if (!control.begin(token(), withdrawn, clock.millis())) {
             return false;
         }
         CurrentTurn.enter(this);
-        nanos = epochNanos();
         if (kind.isUnknownJob(name())) {
             callWorker(null); // only postpones the turn, which is not worth a trace
         } else {
@@ -155,7 +160,7 @@ final class RunningTurn<S> implements Turn {
     private void end(Ending ending, byte @Nullable [] state, @Nullable TurnEffects effects) {
         control.end();
         CurrentTurn.exit();
-        nanos = Math.max(0, epochNanos() - nanos); // the clock may have stepped back
+        nanos = nanoTime.getAsLong() - startNanos;
         int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
         long cause = failedWith == null ? 0 : FailureGroup.cause(failedWith.fingerprint(), ending.failure(), name());
         result = new TurnResult(
@@ -184,11 +189,6 @@ final class RunningTurn<S> implements Turn {
             log.debug("{} ({}) finishes with the state before its last turn", name(), kind.name(), e);
             return null;
         }
-    }
-
-    private long epochNanos() {
-        Instant now = clock.instant();
-        return now.getEpochSecond() * 1_000_000_000 + now.getNano();
     }
 
     @Override
@@ -255,8 +255,11 @@ final class RunningTurn<S> implements Turn {
     }
 
     /** The wait for a connection pool does not count towards the timeout. */
-    void enforceTimeout(long now) {
-        control.enforceTimeout(kind, name(), now - poolWaitMillis());
+    void enforceTimeout() {
+        if (control.hasBegun()) {
+            control.enforceTimeout(
+                    kind, name(), TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos) - poolWaitMillis());
+        }
     }
 
     /** Whether the attempt, which must have ended, took longer than its timeout. */

@@ -53,6 +53,7 @@ final class TurnLoop<S> {
     private final RosterLinks links;
     private final ClusterTracker cluster;
     private final TurnExecutor executor;
+    private final UnrecordedTurns unrecorded;
     private final ExchangeRounds rounds = new ExchangeRounds();
 
     private boolean isApplicationReady;
@@ -109,6 +110,7 @@ final class TurnLoop<S> {
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
         this.executor = new TurnExecutor(kind, threads, poolLimit, rate, this::onIdleThread, events::wake);
+        this.unrecorded = new UnrecordedTurns(kind.name(), executor, client.nanoTime());
     }
 
     private void onIdleThread() {
@@ -129,7 +131,7 @@ final class TurnLoop<S> {
         events.runTasks();
         long now = clock.millis();
         collectResults(now);
-        long pause = executor.startQueued(links, now);
+        long pause = Math.min(unrecorded.release(), executor.startQueued(links, now));
         boolean mayFetch = cluster.checkGate() && !hasExchangeJustFailed(now);
         pause = Math.min(pause, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
         hasStepFailed = false;
@@ -138,6 +140,7 @@ final class TurnLoop<S> {
 
     private long stepWhileOpen(long now) {
         cluster.checkMembers();
+        cluster.checkClock(now);
         links.refresh(nextToken, now);
         monitor(now);
         long pause = sendDueExchanges(now);
@@ -220,13 +223,7 @@ final class TurnLoop<S> {
         Instances instances = client.instances();
         Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
         Exchange exchange = link.beginExchange(
-                here,
-                instances.process(),
-                instances.host(),
-                request,
-                nextToken,
-                cluster.permit().since(),
-                hasDrainTimedOut);
+                here, instances, request, nextToken, cluster.permit().since(), hasDrainTimedOut);
         nextToken += (request == null ? 0 : request.limit()) + 1;
         client.rosters()
                 .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
@@ -263,11 +260,15 @@ final class TurnLoop<S> {
         List<RunningTurn<S>> turns = new ArrayList<>();
         if (!isDraining && link.isOwn()) {
             answer.due()
-                    .forEach(worker ->
-                            turns.add(new RunningTurn<>(kind, link.key, worker, link.attempts.withdrawn, keys, clock)));
+                    .forEach(worker -> turns.add(new RunningTurn<>(
+                            kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
         }
         link.completeExchange(answer, turns, clock.millis());
-        executor.submit(turns);
+        if (answer.recordedAt() != 0 && committer != null) {
+            unrecorded.hold(turns, link.key, answer.recordedAt(), committer);
+        } else {
+            executor.submit(turns);
+        }
         if (!answer.isAtHome()) {
             links.invalidate();
         }

@@ -4,6 +4,7 @@ import dev.dispatch.engine.roster.application.OutboxRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** What a worker has asked for during one attempt. Any thread may add follow-ups, such as a thread of a parallel stream. */
@@ -11,6 +12,9 @@ final class TurnRequests {
     // One exchange carries all follow-ups of a turn, and one transaction saves them
     static final int MAX_FOLLOW_UPS = 10_000;
     static final int MAX_FOLLOW_UP_BYTES = 16 << 20;
+
+    /** The follow-ups of all open requests, which no roster counts yet. It is static, like the heap that it describes. */
+    static final LongAdder BYTES_IN_PROCESS = new LongAdder();
 
     @Nullable
     Duration delay;
@@ -37,13 +41,21 @@ final class TurnRequests {
                             .formatted(MAX_FOLLOW_UPS, MAX_FOLLOW_UP_BYTES >> 20));
         }
         followUps.add(row);
+        BYTES_IN_PROCESS.add(row.heapBytes());
         followUpBytes = bytes;
     }
 
     /** Refuses further follow-ups, and returns the present ones in their order. */
     synchronized List<OutboxRow> close() {
+        release(followUps);
         isClosed = true;
         return followUps;
+    }
+
+    private void release(List<OutboxRow> rows) {
+        if (!isClosed) {
+            rows.forEach(row -> BYTES_IN_PROCESS.add(-row.heapBytes()));
+        }
     }
 
     /** Returns a task that undoes all later requests. It keeps the {@link #retryDelay}, which is meant for a failure. */
@@ -56,7 +68,9 @@ final class TurnRequests {
             synchronized (this) {
                 delay = savedDelay;
                 finishes = savedFinishes;
-                followUps.subList(savedCount, followUps.size()).clear();
+                List<OutboxRow> undone = followUps.subList(savedCount, followUps.size());
+                release(undone);
+                undone.clear();
                 followUpBytes = savedBytes;
             }
         };

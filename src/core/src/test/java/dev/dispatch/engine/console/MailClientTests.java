@@ -25,12 +25,12 @@ class MailClientTests {
     private static final int LIMIT = 10;
 
     private final WorkerRoster roster = new WorkerRoster();
-    private final MailClient client = new MailClient(new RepeatingAccess());
+    private final MailClient client = new MailClient(new RepeatingAccess(), ids -> Map.of(), 3);
     private Runnable betweenCopies = () -> {};
 
     @Test
     void lettersThatDieAgainDuringABulkRetryAreRetriedOnce() {
-        int names = 2 * MailClient.NAMES_PER_COMMAND + 1;
+        int names = 7;
         for (int number = 0; number < 2 * names; number++) {
             roster.messages().forward(message("W" + number % names), null, LIMIT, 1);
         }
@@ -60,7 +60,7 @@ class MailClientTests {
     }
 
     private static Message message(String name) {
-        return new Message(UUID.randomUUID(), name, "Deposit", new byte[0], null, 1, null, null);
+        return new Message(UUID.randomUUID(), name, "Deposit", new byte[1], null, 1, null, null);
     }
 
     private static NewWorker worker(String name) {

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeadInstanceDetectorTests {
     private static final long RUNNING = 1;
@@ -38,21 +38,14 @@ class DeadInstanceDetectorTests {
         return isDead(other, "10.0.0.1", now);
     }
 
-    @Test
-    void oldHeartbeatEndsOnlyAfterItWasWatchedFor10Seconds() {
-        InstanceRow silent = row("there", ENDED, "10.0.0.2", 0, 1);
-        assertThat(isDead(silent, 100)).isFalse();
-        assertThat(isDead(silent, 109)).isFalse();
-        assertThat(isDead(silent, 110)).isTrue();
-    }
-
     @ParameterizedTest
-    @CsvSource({"98, 113", "3600, 115"}) // the second is from before the clock was set back
-    void watchedHeartbeatEndsOnlyWhenItIs15SecondsOld(int seenAt, int deadAt) {
+    @ValueSource(ints = {-3_600, 98, 3_600})
+    void heartbeatEndsAfter15SecondsWhateverTheClockOfTheDatabaseSays(int seenAt) {
         InstanceRow silent = row("there", ENDED, "10.0.0.2", 0, seenAt);
+
         assertThat(isDead(silent, 100)).isFalse();
-        assertThat(isDead(silent, deadAt - 1)).isFalse();
-        assertThat(isDead(silent, deadAt)).isTrue();
+        assertThat(isDead(silent, 114)).isFalse();
+        assertThat(isDead(silent, 115)).isTrue();
     }
 
     @Test
@@ -62,8 +55,8 @@ class DeadInstanceDetectorTests {
         assertThat(isDead(silent, 100)).isFalse();
         assertThat(isDead(silent, 200)).isFalse();
         members.clear();
-        assertThat(isDead(silent, 209)).isFalse();
-        assertThat(isDead(silent, 210)).isTrue();
+        assertThat(isDead(silent, 214)).isFalse();
+        assertThat(isDead(silent, 215)).isTrue();
     }
 
     @Test
@@ -71,26 +64,31 @@ class DeadInstanceDetectorTests {
         assertThat(isDead(row("there", ENDED, "10.0.0.2", 0, 1), 100)).isFalse();
         InstanceRow later = row("there", ENDED, "10.0.0.2", 0, 2);
         assertThat(isDead(later, 115)).isFalse();
-        detector.reset();
+        detector.reset(TimeUnit.SECONDS.toNanos(130));
         assertThat(isDead(later, 130)).isFalse();
     }
 
     @Test
     void endedProcessOfThisHostIsDeadUnlessItsHeartbeatIsRecent() {
         assertThat(isDead(row("here", RUNNING, "10.0.0.2", 0, 9), 11)).isFalse();
-        assertThat(isDead(row("here", ENDED, "10.0.0.2", 0, 10), 11)).isFalse();
-        assertThat(isDead(row("here", ENDED, "10.0.0.2", 0, 9), 11)).isTrue();
+        assertThat(isDead(row("here", RUNNING, "10.0.0.2", 0, 9), 13)).isFalse();
+        assertThat(isDead(row("here", ENDED, "10.0.0.2", 0, 10), 14)).isFalse();
+        assertThat(isDead(row("here", ENDED, "10.0.0.2", 0, 10), 16)).isTrue();
     }
 
     @Test
     void instanceIsDeadWhenALaterOneHasItsAddress() {
-        assertThat(isDead(row("there", RUNNING, "10.0.0.1", 0, 9), 11)).isTrue();
+        assertThat(isDead(row("there", RUNNING, "10.0.0.1", 0, 9), 11)).isFalse();
+        assertThat(isDead(row("there", RUNNING, "10.0.0.1", 0, 9), 13)).isTrue();
     }
 
     @Test
     void sameAddressProvesNothingOnLoopbackOrIfBothHaveRunTogether() {
         assertThat(isDead(row("there", RUNNING, "127.0.0.1", 0, 9), "127.0.0.1", 11))
                 .isFalse();
+        assertThat(isDead(row("there", RUNNING, "127.0.0.1", 0, 9), "127.0.0.1", 14))
+                .isFalse();
         assertThat(isDead(row("there", RUNNING, "10.0.0.1", 0, 13), 16)).isFalse();
+        assertThat(isDead(row("there", RUNNING, "10.0.0.1", 0, 13), 19)).isFalse();
     }
 }

@@ -46,6 +46,7 @@ class OutboxRelayTests {
                     : Map.of(ROSTER, command.apply(ROSTER).run(roster));
         });
         OutboxRelay.Kind kind = mock();
+        when(kind.reserve(anyLong())).thenReturn(true);
         when(kind.isWritable()).then(call -> isWritable);
         List<PendingRow> page = IntStream.rangeClosed(1, 3)
                 .mapToObj(id -> row("Ada", id, id < 3))
@@ -62,6 +63,7 @@ class OutboxRelayTests {
         RosterRequests requests = mock();
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
         OutboxRelay.Kind kind = mock();
+        when(kind.reserve(anyLong())).thenReturn(true);
         when(kind.isWritable()).thenReturn(true);
         List<PendingRow> page = IntStream.rangeClosed(1, workers)
                 .mapToObj(id -> row("worker-" + id, id, false))

@@ -128,7 +128,7 @@ class DurableCallClientTests {
 
         int answer = hasStore
                 ? call("stored", update(read))
-                : client("memory").execute(FakeCluster.ROSTER.key(), update(read));
+                : client("memory").sum(Map.of(FakeCluster.ROSTER.key(), update(read)));
 
         assertThat(answer).isEqualTo(WorkerRoster.UpdateResult.OUTDATED.ordinal());
         @SuppressWarnings("unchecked") // all operations are on rosters

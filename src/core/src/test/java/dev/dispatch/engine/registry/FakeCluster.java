@@ -15,6 +15,7 @@ import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.PermitSource;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.OwnerClocks;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
@@ -23,6 +24,8 @@ import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.NewWorkers;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +81,7 @@ public final class FakeCluster {
         });
         when(instances.gate()).thenReturn(gate);
         when(instances.process()).thenReturn(PROCESS);
+        when(rosters.areOfApplication()).thenReturn(true);
         when(instances.clusterTime()).then(call -> millis);
         when(rosters.own()).thenReturn(Set.of(ROSTER.key()));
         when(rosters.all()).thenReturn(Set.of(ROSTER.key()));
@@ -91,7 +95,10 @@ public final class FakeCluster {
     }
 
     public void setCommitter(Committer committer) {
-        when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>(Map.of(Committer.KEY, committer)));
+        InstantSource clock = () -> Instant.ofEpochMilli(millis);
+        when(member.getUserContext())
+                .thenReturn(new ConcurrentHashMap<>(
+                        Map.of(Committer.KEY, committer, OwnerClocks.KEY, new OwnerClocks(clock, clock))));
     }
 
     public WorkerRoster roster() {
@@ -163,5 +170,9 @@ public final class FakeCluster {
             }
             return this;
         }
+    }
+
+    public static HeapBudget unlimitedHeap() {
+        return new HeapBudget(() -> CompletableFuture.completedFuture(HeapUsage.UNKNOWN), () -> 0);
     }
 }

@@ -30,14 +30,17 @@ class ProcessedCommandsTests {
             clock += random.nextInt(500) == 0 ? RETENTION : random.nextInt(300);
             UUID id = ids.get(random.nextInt(random.nextBoolean() ? 2 : ids.size()));
             Row last = expected.get(id);
-            assertThat(commands.answerTo(id, clock))
+            commands.setTime(clock);
+            assertThat(commands.answerTo(id))
                     .isEqualTo(last == null || last.at() < clock - RETENTION ? null : (Integer) (int) last.value());
 
             long now = clock - random.nextInt(1_000); // of another member
             int value = random.nextInt();
             expected.put(id, new Row(0, 0, now, value));
-            commands.record(id, value, now);
-            copy.record(id, value, now);
+            commands.setTime(now);
+            commands.record(id, value);
+            copy.setTime(now);
+            copy.record(id, value);
 
             assertThat(commands.rows()).isEqualTo(copy.rows()).allMatch(row -> row.at() > now - RETENTION - 5_000);
             assertThat(commands.lastExpiry()).isEqualTo(copy.lastExpiry());

@@ -46,7 +46,7 @@ class CommitLoopTests {
 
     @BeforeEach
     void load() {
-        loop.connect(cluster.instances, cluster.acknowledgments);
+        loop.connect(cluster.instances, cluster.acknowledgments, FakeCluster.unlimitedHeap());
         loop.serve(Map.of(ROSTER.kind(), cluster.rosters));
         review();
     }

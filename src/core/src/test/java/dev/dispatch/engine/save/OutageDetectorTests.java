@@ -7,6 +7,7 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.testing.LoggedWarnings;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -25,6 +26,31 @@ class OutageDetectorTests {
     private long seconds;
     private final OutageDetector outages =
             new OutageDetector(DispatchProperties.Acknowledge.PREFER_STORED, () -> TimeUnit.SECONDS.toNanos(seconds));
+
+    @BeforeEach
+    void watch() {
+        outages.watchThisThread();
+    }
+
+    @Test
+    void manyShortWaitsAreNoSilence() {
+        for (int statement = 0; statement < 20; statement++) {
+            outages.beginWait();
+            seconds++;
+            assertThat(outages.outage()).isNull();
+            outages.endWait();
+            seconds += 3;
+            assertThat(outages.outage()).isNull();
+        }
+    }
+
+    @Test
+    void firstCommitEndsAnOutage() {
+        outages.failed("refused");
+        outages.committed();
+
+        assertThat(outages.outage()).isNull();
+    }
 
     @Test
     void storeIsAwayFromItsSecondFailureUntilItsNextSuccess() {
@@ -53,6 +79,7 @@ class OutageDetectorTests {
         seconds += 30;
 
         assertThat(outages.outage()).isNull();
+        outages.endWait();
         outages.failed("The server has ended the idle session");
 
         assertThat(outages.outage()).isNull();

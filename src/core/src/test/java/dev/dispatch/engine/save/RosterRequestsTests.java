@@ -8,7 +8,6 @@ import dev.dispatch.engine.registry.FakeCluster;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.WorkerRoster;
-import dev.dispatch.engine.settings.DispatchProperties;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,15 +18,14 @@ import org.springframework.util.ReflectionUtils;
 class RosterRequestsTests {
 
     private final FakeCluster cluster = new FakeCluster();
-    private final OutageDetector outages =
-            new OutageDetector(DispatchProperties.Acknowledge.PREFER_STORED, cluster::nanos);
+
     private final RosterRequests requests;
 
     RosterRequestsTests() {
         ServedRosters rosters = new ServedRosters();
         rosters.serve(Map.of(ROSTER.kind(), cluster.rosters));
         requests = new RosterRequests(
-                rosters, () -> cluster.permit, outages, ReflectionUtils::rethrowRuntimeException, cluster::nanos);
+                rosters, () -> cluster.permit, ReflectionUtils::rethrowRuntimeException, cluster::nanos);
         cluster.entry.setValue(WorkerRoster.stored(Mark.NONE, 1));
         cluster.delayAnswersTo(SaveCommand.Summarize.class);
     }
@@ -104,19 +102,6 @@ class RosterRequestsTests {
         }
 
         assertThat(sentAt).containsExactly(0L, 1_000L, 3_000L, 9_000L);
-    }
-
-    @Test
-    void waitForARosterIsNoOutage() {
-        outages.beginWait();
-        cluster.duringWait = () -> {
-            for (int second = 0; second < 5; second++) {
-                cluster.millis += 1_000;
-                assertThat(outages.outage()).isNull();
-            }
-        };
-
-        assertThat(askAt(0)).isFalse();
     }
 
     /** Begins a step, and returns whether the roster's answer is there. */

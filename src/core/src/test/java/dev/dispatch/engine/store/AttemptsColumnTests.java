@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.roster.application.ManualRuns;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -11,17 +12,21 @@ class AttemptsColumnTests {
     private static final History FAILED = History.of(1_000, 7, History.Outcome.FAILED, "web-1", "down", null);
 
     @Test
-    void manualRunsComeBackWithOrWithoutAHistory() {
+    void manualRunsAndCrashesComeBackWithOrWithoutAHistory() {
         for (AttemptsColumn column : List.of(
-                new AttemptsColumn(new ManualRuns(true, false, 0), null),
-                new AttemptsColumn(new ManualRuns(false, false, 15), FAILED))) {
+                new AttemptsColumn(new ManualRuns(true, false, 0), 0, null, null),
+                new AttemptsColumn(
+                        ManualRuns.NONE, 2, WorkerEntry.Attempt.stored("web-1", Long.MAX_VALUE, 5, true), null),
+                new AttemptsColumn(
+                        new ManualRuns(false, false, 15), 1, WorkerEntry.Attempt.stored("", -1, 5, false), FAILED))) {
             assertThat(AttemptsColumn.read(column.write())).isEqualTo(column);
         }
     }
 
     @Test
     void columnWithoutManualRunsHasTheReleasedFormat() {
-        assertThat(new AttemptsColumn(ManualRuns.NONE, FAILED).write()).isEqualTo("1000\t7\tFAILED\t1\tweb-1\t\tdown");
-        assertThat(new AttemptsColumn(ManualRuns.NONE, null).write()).isNull();
+        assertThat(new AttemptsColumn(ManualRuns.NONE, 0, null, FAILED).write())
+                .isEqualTo("1000\t7\tFAILED\t1\tweb-1\t\tdown");
+        assertThat(new AttemptsColumn(ManualRuns.NONE, 0, null, null).write()).isNull();
     }
 }

@@ -8,10 +8,12 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.CheckpointMail;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.save.FencedTable.Committed;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -59,5 +61,14 @@ public final class Checkpoints {
                         id,
                         checkpoint(stored, workers.getOrDefault(id, List.of()), receipts.getOrDefault(id, List.of()))));
         assertThat(table.commit(0, checkpoints, 0)).isEqualTo(new Committed());
+    }
+
+    /** Runs these cleanups to their end, in batches of two rows. */
+    static void cleanUp(List<FencedTable.Cleanup> cleanups, Set<RosterId> loaded, long now) {
+        for (FencedTable.Cleanup cleanup : cleanups) {
+            for (int batch = 0; cleanup.runBatch(loaded, 2, now); batch++) {
+                assertThat(batch).isLessThan(100);
+            }
+        }
     }
 }

@@ -133,7 +133,7 @@ class CommitLockTests {
     }
 
     @ParameterizedTest
-    @DatabaseSource({"POSTGRESQL | 2", "MYSQL | 8", "MARIADB | 8"})
+    @DatabaseSource({"POSTGRESQL | 2", "MYSQL | 11", "MARIADB | 11"})
     void roundTripsDoNotGrowWithTheRosters(TestDatabase database, int roundTrips) throws IOException {
         open(database);
         try (FreezingProxy proxy = new FreezingProxy(url)) {

@@ -92,6 +92,7 @@ class MailStoreTests {
                 rosters,
                 1,
                 filled -> filled.values().forEach(roster -> {
+                    roster.finishLoad(false, 1);
                     loaded.addAll(roster.mailOperations().mailbox("Ada"));
                     roster.mailOperations().deadLetters().forEach(loaded::add);
                 }));
@@ -115,13 +116,34 @@ class MailStoreTests {
         save(SITES, messages(List.of(failed, dead)));
         save(SITES, TestMail.removals(others.subList(1, 2)));
 
-        assertThat(loadAda(SITES)).usingRecursiveComparison().isEqualTo(List.of(failed, others.get(2), dead));
+        assertThat(loadAda(SITES))
+                .usingRecursiveComparison()
+                .isEqualTo(List.of(failed, others.get(2), dead.withBody(new byte[0])));
+    }
+
+    @Test
+    void repairKeepsTheStoredBodyOfADeadLetter() {
+        List<Envelope> sent = waiting("Ada", 1, 3);
+        save(SITES, messages(sent.subList(0, 1)), "Ada");
+
+        save(
+                SITES,
+                messages(sent.stream()
+                        .map(each -> each.dead("No", 6).withBody(new byte[0]))
+                        .toList()));
+
+        assertThat(loadAda(SITES)).hasSize(2).allMatch(Envelope::isDead);
+        assertThat(MessageTable.findBodies(
+                        table.database(), sent.stream().map(Envelope::id).toList()))
+                .hasSize(1)
+                .containsEntry(sent.get(0).id(), new byte[] {'1'});
     }
 
     @Test
     void loadPagesThroughTheWantedRosters() {
         RosterId first = new RosterId("mails", 1);
-        List<Envelope> all = waiting("Ada", 1, 1_200);
+        List<Envelope> all = new ArrayList<>(waiting("Ada", 1, 1_200));
+        all.set(7, all.get(7).withBody("1".repeat(20_000).getBytes(StandardCharsets.UTF_8))); // makes the pages small
         save(first, messages(all.subList(0, 1_100)), "Ada");
         save(new RosterId("mails", 2), messages(waiting("Ada", 1, 9)), "Ada");
         save(SITES, messages(all.subList(1_100, all.size())), "Ada");
@@ -129,6 +151,8 @@ class MailStoreTests {
         assertThat(loadAda(first, SITES))
                 .map(Envelope::id)
                 .isEqualTo(all.stream().map(Envelope::id).toList());
+        assertThat(loadAda(first)).allMatch(each -> each.message().hasBody());
+        assertThat(table.heapBytes(first)).isBetween(400_000L, 450_000L);
         assertThat(loadAda(new RosterId("mails", 0), SITES)).hasSize(99);
         save(first, TestMail.removals(all.subList(0, 1_100)));
         assertThat(loadAda(first)).isEmpty();
@@ -196,8 +220,9 @@ class MailStoreTests {
         assertThat(rows).map(PendingRow::isFollowed).containsExactly(true, false, false);
         assertThat(rows.get(0).worker()).usingRecursiveComparison().isEqualTo(creating.worker());
         assertThat(rows.get(2).worker().state()).isEmpty();
-        assertThat(outbox.holdingRows())
-                .isEqualTo(Map.of(SITES, List.of(rows.get(1).receipt())));
+        assertThat(outbox.heldWorkers(Set.of(SITES))).isEqualTo(Map.of(SITES, Set.of("Ada")));
+        sql.update("DELETE FROM dispatch_outbox WHERE operation = 'RUN'");
+        assertThat(outbox.heldWorkers(Set.of(SITES))).isEmpty();
     }
 
     @Test
@@ -222,7 +247,7 @@ class MailStoreTests {
 
     @Test
     void expiredKeysAreDeletedInBatches() {
-        int expired = database == TestDatabase.SQLITE ? ExpiredKeyCleanup.MAX_DELETED + 1 : 2;
+        int expired = 3;
         save(
                 SITES,
                 TestMail.keys(IntStream.rangeClosed(0, expired)
@@ -230,9 +255,10 @@ class MailStoreTests {
                         .toList()));
         long now = expired + ExpiredKeyCleanup.GRACE_MILLIS;
 
-        table.maintain(Set.of(SITES), now);
-        assertThat(count("dispatch_keys")).isEqualTo(1 + Math.max(0, expired - ExpiredKeyCleanup.MAX_DELETED));
-        table.maintain(Set.of(SITES), now);
+        assertThat(new ExpiredKeyCleanup(table::database).runBatch(Set.of(SITES), 2, now))
+                .isTrue();
+        assertThat(count("dispatch_keys")).isEqualTo(2);
+        Checkpoints.cleanUp(table.cleanups(), Set.of(SITES), now);
         assertThat(sql.queryForList("SELECT expires_at FROM dispatch_keys", Integer.class))
                 .containsExactly(expired);
     }

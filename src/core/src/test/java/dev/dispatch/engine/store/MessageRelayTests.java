@@ -9,6 +9,7 @@ import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.testing.DatabaseSource;
 import dev.dispatch.testing.LoggedWarnings;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,6 +100,40 @@ class MessageRelayTests {
 
         assertThat(site.roster.mailOperations().deadLetters()).hasSize(100);
         assertThat(site.take("Bob")).isEqualTo(numbers(3));
+    }
+
+    @Test
+    void messagesWaitForRoomInTheHeapButDelayNoTerminate() {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        site.isHeapFull = true;
+        site.send(SITES, "Ada", 2);
+        site.send(SITES, "Bob", 3);
+        site.add(OutboxRow.Operation.TERMINATE, "Bob");
+
+        site.runFor(2_000);
+        assertThat(site.take("Ada")).isEmpty();
+        assertThat(site.roster.mailOperations().deadLetters())
+                .hasSize(3)
+                .noneMatch(each -> each.message().hasBody());
+
+        site.isHeapFull = false;
+        site.runFor(2_000);
+        assertThat(site.take("Ada")).isEqualTo(numbers(2));
+    }
+
+    @Test
+    void largeMessagesArriveInSmallPages() {
+        RelayedRoster site = new RelayedRoster(table, 100);
+        byte[] body = "1".repeat(500_000).getBytes(StandardCharsets.UTF_8);
+        site.add(TestMail.waiting("Ada", 0, 12).stream()
+                .map(each -> TestMail.send(SITES, each.withBody(body).message()))
+                .toList());
+        site.send(SITES, "Bob", 1);
+
+        site.runFor(500);
+
+        assertThat(site.commands).map(command -> command.changes().size()).containsExactly(9, 1, 3);
+        assertThat(site.take("Ada")).isEqualTo(numbers(12));
     }
 
     @Test

@@ -37,6 +37,7 @@ final class RelayedRoster implements OutboxRelay.Kind {
     final List<ApplyOutbox> commands = new ArrayList<>();
     final OutboxRelay relay;
     long now = 10_000;
+    boolean isHeapFull;
 
     private final WorkerTable table;
     private final int maxMessages;
@@ -113,8 +114,18 @@ final class RelayedRoster implements OutboxRelay.Kind {
     }
 
     @Override
+    public long clusterTime() {
+        return now;
+    }
+
+    @Override
     public int maxMessages() {
         return maxMessages;
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        return bytes == 0 || !isHeapFull;
     }
 
     @Override

@@ -28,7 +28,6 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -87,8 +86,7 @@ class SaveTransactionTests {
     private List<OutboxReceipt> addToOutbox() {
         sql.update(
                 "INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, next_turn_at, schedule) VALUES ('sites', 5, 'Bob', 'RUN', 1, 0, 0)");
-        return Objects.requireNonNull(
-                new OutboxTable(table.database()).holdingRows().get(SITES));
+        return sql.query("SELECT id FROM dispatch_outbox", (row, index) -> new OutboxReceipt("Bob", row.getLong(1), 1));
     }
 
     private List<?> content() {
@@ -112,7 +110,7 @@ class SaveTransactionTests {
         assertThat(open().marks(Set.of(SITES, OTHER_SITES, MAILS)))
                 .isEqualTo(Map.of(SITES, mark(2), OTHER_SITES, mark(3), MAILS, mark(1)));
         assertThat(living()).containsExactly("Ada", "Bob", "Eve");
-        assertThat(new OutboxTable(table.database()).holdingRows()).isEmpty();
+        assertThat(new OutboxTable(table.database()).backlog()).isEmpty();
     }
 
     @Test

@@ -134,8 +134,9 @@ public final class SimulatedRows {
                                 worker.cause())));
     }
 
-    /** The table does not store the running attempt, the holds or the count of crashes. */
+    /** The table stores no holds, and only a part of the running attempt. */
     public static WorkerEntry stored(WorkerEntry entry) {
+        WorkerEntry.Attempt running = entry.attempt();
         return new WorkerEntry(
                 entry.state(),
                 entry.version(),
@@ -144,9 +145,12 @@ public final class SimulatedRows {
                 TurnHolds.NONE,
                 entry.runs(),
                 entry.paused(),
-                0,
+                entry.crashes(),
                 entry.failure(),
-                null,
+                running == null
+                        ? null
+                        : WorkerEntry.Attempt.stored(
+                                running.host(), running.dueAt(), running.since(), entry.isReceiving()),
                 entry.schedule(),
                 entry.plannedAt(),
                 entry.edit(),

@@ -10,12 +10,15 @@ import dev.dispatch.engine.roster.application.WorkerRoster;
 import dev.dispatch.engine.save.FencedTable;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.engine.sql.WaitListener;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -30,46 +33,44 @@ public abstract class SimulatedTable implements FencedTable {
             WorkerSchema.names("simulation"));
 
     private final SimulatedRows.Connection connection;
+    private WaitListener waits = WaitListener.NONE;
 
     protected SimulatedTable(SimulatedRows.Connection connection) {
         this.connection = connection;
     }
 
     public OutboxRelay relay(Map<String, OutboxRelay.Kind> kinds, InstantSource clock) {
-        return new OutboxRelay(
-                (rosters, backoff) -> OutboxPage.of(connection.read(rows -> rows.outboxOf(rosters))), kinds, clock);
+        return new OutboxRelay((rosters, backoff) -> OutboxPage.of(read(rows -> rows.outboxOf(rosters))), kinds, clock);
     }
 
     @Override
     public Map<RosterId, Mark> marks(Set<RosterId> rosters) {
         return rosters.isEmpty()
                 ? Map.of()
-                : connection.read(rows -> rosters.stream().collect(Collectors.toMap(id -> id, rows::mark)));
+                : read(rows -> rosters.stream().collect(Collectors.toMap(id -> id, rows::mark)));
     }
 
     @Override
     public void fill(Map<RosterId, WorkerRoster> empty, long now, Consumer<Map<RosterId, WorkerRoster>> receiver) {
-        List<PendingRow> outbox = connection.read(rows -> rows.outboxOf(empty.keySet()));
+        List<PendingRow> outbox = read(rows -> rows.outboxOf(empty.keySet()));
         empty.forEach((id, roster) -> {
-            connection.read(rows -> rows.workersOf(id)).forEach(roster::restore);
-            connection
-                    .read(rows -> rows.mail.messagesOf(id))
-                    .forEach(message -> roster.messages().restore(message, now));
+            read(rows -> rows.workersOf(id)).forEach(roster::restore);
+            read(rows -> rows.mail.messagesOf(id)).forEach(roster.messages()::restore);
             outbox.stream()
                     .filter(row -> row.roster().equals(id) && row.message() == null)
-                    .forEach(row -> roster.holdForOutbox(row.receipt()));
+                    .forEach(row -> roster.holdForOutbox(row.receipt().name()));
             receiver.accept(Map.of(id, roster));
         });
     }
 
     @Override
     public Optional<WorkerSnapshot> find(RosterId roster, String name) {
-        return connection.read(rows -> Optional.ofNullable(rows.worker(name)));
+        return read(rows -> Optional.ofNullable(rows.worker(name)));
     }
 
     @Override
     public void open() {
-        var unused = connection.read(rows -> rows);
+        var unused = read(rows -> rows);
     }
 
     @Override
@@ -78,8 +79,27 @@ public abstract class SimulatedTable implements FencedTable {
     }
 
     @Override
-    public Set<RosterId> maintain(Set<RosterId> loaded, long now) {
-        return Set.of();
+    public List<Cleanup> cleanups() {
+        return List.of();
+    }
+
+    @Override
+    public void reportWaitsTo(WaitListener listener) {
+        waits = listener;
+    }
+
+    /** Runs one statement, for which the loop waits. */
+    protected <T> T await(Supplier<T> statement) {
+        waits.beginWait();
+        try {
+            return statement.get();
+        } finally {
+            waits.endWait();
+        }
+    }
+
+    private <T> T read(Function<SimulatedRows, T> query) {
+        return await(() -> connection.read(query));
     }
 
     @Override
@@ -90,5 +110,15 @@ public abstract class SimulatedTable implements FencedTable {
     @Override
     public int batchSize() {
         return 4;
+    }
+
+    @Override
+    public long heapBytes(RosterId id) {
+        return read(rows -> {
+            WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+            rows.workersOf(id).forEach(roster::restore);
+            rows.mail.messagesOf(id).forEach(roster.messages()::restore);
+            return roster.bytes().total();
+        });
     }
 }

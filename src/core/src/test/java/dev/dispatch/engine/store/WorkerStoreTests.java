@@ -17,6 +17,7 @@ import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Meters;
+import dev.dispatch.engine.registry.FakeCluster;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.roster.Placement;
@@ -163,14 +164,14 @@ class WorkerStoreTests {
     private void start() {
         HazelcastInstance member = mock();
         when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
-        store.connect(member, instances(), new Acknowledgments(HERE, (caller, all) -> {}));
+        store.connect(member, instances(), new Acknowledgments(HERE, (caller, all) -> {}), FakeCluster.unlimitedHeap());
         store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)));
     }
 
     private CommitLoop loop(LongSupplier nanoTime) {
         CommitLoop created = new CommitLoop(
                 table, Acknowledge.PREFER_STORED, status, failures::add, InstantSource.system(), nanoTime);
-        created.connect(instances(), new Acknowledgments(HERE, (caller, all) -> {}));
+        created.connect(instances(), new Acknowledgments(HERE, (caller, all) -> {}), FakeCluster.unlimitedHeap());
         created.serve(kinds());
         created.open();
         return created;
@@ -228,8 +229,7 @@ class WorkerStoreTests {
                         tokens.getAndAdd(limit + 1),
                         TurnResults.of(results),
                         new long[0],
-                        0,
-                        false))
+                        0))
                 .due();
     }
 
@@ -296,8 +296,9 @@ class WorkerStoreTests {
         next.step(false);
 
         assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.isLoaded() && roster.size() == 2);
-        // The marks, the outbox, the messages, one page, the fresh marks
-        assertThat(connections).hasValueLessThanOrEqualTo(5);
+        // The marks, the outbox, the messages, two pages, the fresh marks of each; then the search for expired workers
+        // and keys
+        assertThat(connections).hasValueLessThanOrEqualTo(9);
     }
 
     @Test
@@ -340,7 +341,8 @@ class WorkerStoreTests {
         takeTurns(FIRST, 2);
         terminate(FIRST, "w0");
         enlist(FIRST, "new", 1);
-        review();
+        loop.requestSave(FIRST.kind(), FIRST.key());
+        loop.step(false);
         cluster.put(
                 FIRST, WorkerRoster.of(roster(FIRST).snapshot(), roster(FIRST).extras()));
         sql.update("UPDATE dispatch_workers SET state = '0'");
@@ -460,14 +462,71 @@ class WorkerStoreTests {
         Set<RosterId> own = Set.of(new RosterId("a", 0), new RosterId("b", 0));
         long now = System.currentTimeMillis();
 
-        for (int left : List.of(10_000, 0)) {
-            table.maintain(own, now);
-            assertThat(sql.queryForObject("SELECT count(*) FROM dispatch_workers", Integer.class))
-                    .isEqualTo(left);
+        EndedWorkerCleanup ends = new EndedWorkerCleanup(table::database);
+        ends.setRetention(Map.of("a", Duration.ofMillis(now), "b", Duration.ofMillis(now)), 29_000);
+        int batches = 0;
+        while (ends.runBatch(own, 200, now)) {
+            batches++;
         }
+
+        assertThat(sql.queryForObject("SELECT min(ended_at) FROM dispatch_workers", Integer.class))
+                .isEqualTo(2_001);
+        assertThat(batches).isGreaterThan(2_000 / 200);
         connections.set(0);
-        table.maintain(own, now + 1_000);
+        assertThat(ends.runBatch(own, 200, now + 1_000)).isFalse();
         assertThat(connections).hasValue(0);
+    }
+
+    @Test
+    void frequentTurnIsSavedByTheNextReview() {
+        review();
+        enlist(FIRST, "w", 1);
+        review();
+        takeTurns(FIRST, 1);
+
+        review();
+
+        assertThat(sql.queryForList("SELECT state FROM dispatch_workers", String.class))
+                .containsExactly("2");
+    }
+
+    @Test
+    void endedWorkersFillTheHeapUntilTheyAreSaved() {
+        review();
+        enlist(FIRST, "w", 1_000);
+        long living = roster(FIRST).bytes().total();
+
+        terminate(FIRST, "");
+
+        assertThat(roster(FIRST).bytes().total()).isGreaterThan(living);
+        review();
+        assertThat(roster(FIRST).bytes().total()).isLessThan(living / 2);
+    }
+
+    @Test
+    void failingHousekeepingIsNoOutage() {
+        sql.update("DROP TABLE dispatch_keys");
+        review();
+        enlist(FIRST, "w", 1);
+
+        review();
+
+        assertThat(living()).isOne();
+        assertThat(status.failure()).isNull();
+    }
+
+    @Test
+    void largeCheckpointsAreSavedOneAtATimeAfterTheSmallOnes() {
+        review();
+        Map.of("a", 9_000, "b", 9_000, "c", 1).forEach((kind, count) -> {
+            enlist(new RosterId(kind, 0), "w", count);
+            loop.requestSave(kind, 0);
+        });
+
+        for (int saved : List.of(1, 9_001, 18_001)) {
+            loop.step(false);
+            assertThat(living()).isEqualTo(saved);
+        }
     }
 
     @Test

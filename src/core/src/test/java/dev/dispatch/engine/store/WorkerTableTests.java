@@ -331,7 +331,7 @@ class WorkerTableTests {
         Checkpoints.save(table, Map.of(SITES, old, new RosterId("sites", 6), old, new RosterId("mails", 5), old));
         save(worker("Recent", 1, "1", null, NOW - 1));
 
-        table.maintain(Set.of(SITES), NOW);
+        Checkpoints.cleanUp(table.cleanups(), Set.of(SITES), NOW);
 
         assertThat(new JdbcTemplate(pool)
                         .queryForList("SELECT concat(kind, roster, name) FROM dispatch_workers", String.class))
@@ -354,7 +354,7 @@ class WorkerTableTests {
         Checkpoints.save(
                 table, Map.of(mails, List.of(ended("Hour", NOW - 3_600_000), ended("Earlier", NOW - 3_600_001))));
 
-        table.maintain(Set.of(SITES, mails), NOW);
+        Checkpoints.cleanUp(table.cleanups(), Set.of(SITES, mails), NOW);
 
         assertThat(rows()).containsExactlyInAnyOrder("Week", "Ada", "Hour");
     }
@@ -369,14 +369,14 @@ class WorkerTableTests {
                 ended("Third", NOW - 3 * DAY),
                 ended("Fourth", NOW - 4 * DAY),
                 worker("Ada", 1, "1", null, 0));
-        EndedWorkerCleanup ends = new EndedWorkerCleanup(table.database());
+        EndedWorkerCleanup ends = new EndedWorkerCleanup(table::database);
         ends.setRetention(Map.of("sites", Duration.ofDays(7)), 3);
 
-        ends.deleteOld(Set.of(SITES), NOW);
+        Checkpoints.cleanUp(List.of(ends), Set.of(SITES), NOW);
         assertThat(rows()).containsExactlyInAnyOrder("Ada", "Mail", "First", "Second", "Third");
 
         save(ended("a", NOW + 1), ended("b", NOW + 2), ended("c", NOW + 3), ended("d", NOW + 4));
-        ends.deleteOld(Set.of(SITES, other), NOW + 1_000_000);
+        Checkpoints.cleanUp(List.of(ends), Set.of(SITES, other), NOW + 1_000_000);
         assertThat(rows()).containsExactlyInAnyOrder("Ada", "Mail", "a", "b", "c", "d");
     }
 
@@ -458,16 +458,18 @@ class WorkerTableTests {
         assertThat(load(SITES).living()).containsExactly(withHistory("Living", 0, null));
     }
 
-    /** A page that had read the large state would be smaller. */
     @Test
-    void loadReadsNoOldEnd() {
-        save(worker("Ada", 1, "1", null, 0), ended("Old", NOW - DAY));
-        new JdbcTemplate(pool).update("UPDATE dispatch_workers SET state = ? WHERE name = 'Old'", "1".repeat(70_000));
-        int pageSize = table.batchSize();
+    void largeStatesAreLoadedWholeUnlessTheyEndedLongAgo() {
+        String large = "1".repeat(70_000);
+        save(
+                worker("Ada", 1, "1", null, 0),
+                worker("Bob", 1, large, null, 0),
+                worker("Old", 1, large, null, NOW - DAY));
 
-        assertThat(load(SITES).size()).isOne();
-
-        assertThat(table.batchSize()).isEqualTo(pageSize);
+        assertThat(load(SITES).living())
+                .map(each -> WorkerEntry.of(each).state().length)
+                .containsExactly(1, 70_000);
+        assertThat(table.heapBytes(SITES)).isBetween(70_000L, 71_000L);
     }
 
     /** The other instance could be waiting for a row that the deletion has locked. */
@@ -482,7 +484,7 @@ class WorkerTableTests {
             other.setAutoCommit(false);
             enlist.execute(
                     "UPDATE dispatch_workers SET ended_at = NULL WHERE kind = 'sites' AND roster = 5 AND name = 'Ada'");
-            table.maintain(Set.of(SITES), NOW);
+            Checkpoints.cleanUp(table.cleanups(), Set.of(SITES), NOW);
             other.commit();
         }
         assertThat(rows()).containsExactly("Ada");

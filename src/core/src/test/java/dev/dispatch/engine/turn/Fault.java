@@ -29,7 +29,15 @@ enum Fault {
     SLOW_DATABASE,
     /** Commits arrive late, or their answers are lost. */
     LATE_COMMITS,
-    DATABASE_GOES_BACK;
+    DATABASE_GOES_BACK,
+    /** Each save has several slow statements. None of them takes long enough to count as silence. */
+    LONG_SAVES,
+    /** The primary is down, and a standby that lags by seconds answers reads. */
+    ONLY_THE_STANDBY_ANSWERS,
+    /** The wall clocks of the hosts and of the database step both ways, and stay hours apart. */
+    WRONG_CLOCKS,
+    /** Rows of the outbox and loads may have to wait for room. */
+    SMALL_HEAP;
 
     /** Whether this fault alone can crash all copies of a roster, or leave them on a side that loses. */
     boolean mayTakeAllCopies(int instances) {

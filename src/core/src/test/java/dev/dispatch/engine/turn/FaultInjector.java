@@ -121,7 +121,7 @@ final class FaultInjector {
                 cut(millis, (from, to) -> from == host || to == host);
                 world.start(host);
             }
-            case LOST_BACKUPS -> activeUntil.put(fault, lasting(millis));
+            case LOST_BACKUPS, LONG_SAVES, ONLY_THE_STANDBY_ANSWERS -> activeUntil.put(fault, lasting(millis));
             case DELAYED_SENDS -> {
                 activeUntil.put(fault, lasting(millis));
                 hasLongDelays = world.scenario.hasOneFault() && world.random.nextInt(3) == 0;
@@ -131,6 +131,15 @@ final class FaultInjector {
             case SLOW_DATABASE -> world.database.slowUntil = lasting(millis);
             case LATE_COMMITS -> world.database.unreliableUntil = lasting(millis);
             case DATABASE_GOES_BACK -> world.database.goBack();
+            case WRONG_CLOCKS -> {
+                world.clocks.step(true);
+                later(millis / 2, () -> world.clocks.step(true));
+                later(millis, () -> world.clocks.step(false));
+            }
+            case SMALL_HEAP -> {
+                world.heaps.maxBytes = world.random.nextInt(50_000);
+                later(millis, () -> world.heaps.maxBytes = SimulatedHeaps.HUGE);
+            }
         }
         if (world.scenario.hasOneFault()) {
             world.progress.struck(fault, millis);
@@ -139,7 +148,11 @@ final class FaultInjector {
 
     /** Whether a fault of the network strikes the present message. */
     boolean strikes(Fault fault) {
-        return time.now() < activeUntil.getOrDefault(fault, 0L) && world.random.nextInt(6) == 0;
+        return isActive(fault) && world.random.nextInt(6) == 0;
+    }
+
+    boolean isActive(Fault fault) {
+        return time.now() < activeUntil.getOrDefault(fault, 0L);
     }
 
     /** The delay of a late message. In a few schedules, calls arrive after their rosters have forgotten the retries. */

@@ -1,6 +1,8 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
+import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.turn.SimulatedMessage.Behavior;
 import dev.dispatch.engine.turn.SimulatedMessage.Way;
 import dev.dispatch.engine.turn.SimulatedReceivers.Target;
@@ -23,6 +25,63 @@ enum FaultScript {
         @Override
         void afterFirstFault(WorkerSimulation world) {
             keepBusy(world, millis);
+        }
+    },
+
+    LONG_SAVES(2, 8_000, Fault.LONG_SAVES) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            keepBusy(world, millis);
+        }
+    },
+
+    /** Calls are acknowledged from memory, while a standby catches up. */
+    PRIMARY_RESTARTS(2, 8_000, Fault.ONLY_THE_STANDBY_ANSWERS) {
+        @Override
+        void run(WorkerSimulation world) {
+            keepBusy(world, 4_000);
+            super.run(world);
+        }
+
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            keepBusy(world, millis);
+        }
+    },
+
+    /** Callers repeat their commands, because the saves are slow. */
+    RETRIES_WITH_WRONG_CLOCKS(2, 10_000, Fault.WRONG_CLOCKS, Fault.LONG_SAVES) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            world.faults.inject(Fault.LONG_SAVES, world.instances.get(0), millis);
+            keepBusy(world, millis);
+        }
+    },
+
+    /** The outbox has more than fits. Then all instances restart with heaps that are too small for their roster. */
+    MORE_THAN_FITS(2, 15_000, Fault.SMALL_HEAP, Fault.CRASH_OF_ALL) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            world.heaps.maxBytes = 80_000;
+            world.time.sleep(300); // a real heap does not shrink after a measurement
+            world.transactions.enlistLargeAccounts(50, 2_000);
+            world.heaps.checkFor(3_000);
+            world.heaps.maxBytes = 3_000;
+            crashReplicas(world, 2);
+            world.heaps.checkFor(10_000);
+        }
+    },
+
+    /** A worker ends the only instance, again and again. */
+    KILLER_ENDS_ALL(1, 60_000, Fault.MIGRATION, Fault.CRASH_OF_ALL) {
+        @Override
+        void afterFirstFault(WorkerSimulation world) {
+            String name = SimulatedWorkers.Role.KILLER.name();
+            world.time.after(0, () -> world.call(SimulatedClient.Method.ENLIST, SimulatedWorkers.Role.KILLER));
+            world.progress.await(Invariant.KILLER_IS_PAUSED, millis, () -> {
+                WorkerSnapshot killer = world.find(name);
+                return killer != null && WorkerEntry.of(killer).paused() ? null : name;
+            });
         }
     },
 
@@ -200,7 +259,11 @@ enum FaultScript {
             return Scenario.withMessages(mode, faults, targets, instances, random.nextBoolean() ? 2 : 20);
         }
         // Without await-store, a call that skips the store shows as an early turn, before the crash can lose it
-        return Scenario.withOneRoster(faults, instances, this == CRASH_OF_ALL);
+        return Scenario.withOneRoster(
+                this == PRIMARY_RESTARTS || this == LONG_SAVES ? Scenario.Mode.PREFER_STORED : Scenario.Mode.STORED,
+                faults,
+                instances,
+                this == CRASH_OF_ALL);
     }
 
     /** Blocks while the first fault lasts. */

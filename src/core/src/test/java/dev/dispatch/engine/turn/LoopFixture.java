@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -64,6 +65,9 @@ final class LoopFixture {
     }
 
     final WorkerRoster roster = new WorkerRoster();
+    /** How much of {@link #now} comes from steps of the wall clock. */
+    long clockStep;
+
     final RosterClient client = mock(RosterClient.class, RETURNS_DEEP_STUBS);
     final Map<String, String> settings = new HashMap<>();
     final List<RosterNews> news = new ArrayList<>();
@@ -120,6 +124,8 @@ final class LoopFixture {
         Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
         gate.setPermitSource(() -> permit);
         when(client.gate()).thenReturn(gate);
+        when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now - clockStep));
+        when(client.instances().clusterTime()).then(call -> now - clockStep);
         when(client.instances().process()).thenReturn(PROCESS);
         when(client.instances().self().id()).thenReturn(PROCESS);
         when(client.instances().host()).thenReturn("web-1");

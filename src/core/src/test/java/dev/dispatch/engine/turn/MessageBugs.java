@@ -5,6 +5,7 @@ import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.registry.protocol.MessageCommand;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.CheckpointMail;
@@ -26,7 +27,7 @@ record MessageBugs(WorkerSimulation world) {
         if (!(command instanceof MessageCommand.Send send)) {
             return command;
         }
-        Integer answer = roster.processedCommands().answerTo(send.command(), send.now());
+        Integer answer = roster.processedCommands().answerTo(send.command());
         boolean isForgotten = answer != null
                 && world.bug
                         == (send.isConflict(answer) ? PlantedBug.REFUSAL_IS_FORGOTTEN : PlantedBug.SEND_IS_FORGOTTEN);
@@ -42,7 +43,9 @@ record MessageBugs(WorkerSimulation world) {
     @SuppressWarnings("unchecked") // nobody reads the answer of a backup
     <R extends @Nullable Object> @Nullable EntryProcessor<Integer, Roster, R> tamperBackup(
             @Nullable EntryProcessor<Integer, Roster, R> replay, Object command) {
-        return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT && (Object) replay instanceof MessageCommand.Accept
+        return world.bug == PlantedBug.BACKUP_CHECKS_LIMIT
+                        && (Object) replay instanceof WorkerCommand.Timed timed
+                        && timed.command() instanceof MessageCommand.Accept
                 ? (EntryProcessor<Integer, Roster, R>) command
                 : replay;
     }
@@ -85,6 +88,7 @@ record MessageBugs(WorkerSimulation world) {
                         answer.waitingSince(),
                         answer.hasSuspect(),
                         answer.awaitsSave(),
+                        answer.recordedAt(),
                         answer.isAtHome(),
                         answer.news());
     }

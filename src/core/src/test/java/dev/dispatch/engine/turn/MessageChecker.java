@@ -91,7 +91,7 @@ final class MessageChecker {
         return command instanceof MessageCommand.Send send
                 && roster != null
                 && roster.isLoaded()
-                && roster.processedCommands().answerTo(send.command(), send.now()) == null
+                && roster.processedCommands().answerTo(send.command()) == null
                 && !send.isConflict(
                         answer instanceof Call.Reply reply ? reply.answer() : (int) Objects.requireNonNull(answer));
     }

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 enum PlantedBug {
     NONE(null, null, 0),
     /** Save: a commit does not check the stored mark. */
-    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 3),
+    SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 1),
     /** Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared its roster. */
-    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 1),
+    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 3),
     /** Compare: a roster stays although it has not passed through the stored mark. */
     COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 1),
     /** Calls: a call returns before the store has it. */
@@ -41,19 +41,31 @@ enum PlantedBug {
     /** Calls: a copy of a command also runs after its roster has forgotten the command. */
     CALL_IGNORES_DEADLINE(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.VERY_LATE_CALLS, 1),
     /** Gate: an instance goes on acting after a loss or a freeze. */
-    GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE, 3),
+    GATE_STAYS_OPEN(Invariant.COMMITTED_TURN_STAYS, FaultScript.SPLIT_FROM_DATABASE, 1),
     /** Member list: an instance takes all instances outside its view for dead. */
     LIST_DROPS_THE_LIVING(Invariant.NOBODY_IS_DELISTED, FaultScript.ISOLATED_START, 1),
     /** Member list: a side with less than half never gets the list. */
     LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, FaultScript.SPLIT_OF_ALL, 1),
     /** Join: an instance that rejoins brings its rosters along. */
-    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 1),
+    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 11),
     /** A database that went back: its rosters are loaded. */
     RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.DATABASE_GOES_BACK, 1),
+    /** Slow is not away: all statements of a save count as one silence. */
+    WHOLE_SAVE_IS_ONE_WAIT(Invariant.SLOW_STORE_IS_NOT_AWAY, FaultScript.LONG_SAVES, 1),
+    /** Only the primary: the store reads from a standby. */
+    STANDBY_IS_TRUSTED(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.PRIMARY_RESTARTS, 1),
+    /** Wall clocks: an exchange expires the ids of commands by its wall clock. */
+    IDS_EXPIRE_BY_WALL_CLOCK(Invariant.CALL_TAKES_EFFECT_ONCE, FaultScript.RETRIES_WITH_WRONG_CLOCKS, 2),
+    /** Each heap: the relay applies rows that do not fit. */
+    OUTBOX_IGNORES_HEAP(Invariant.HEAP_IS_BOUNDED, FaultScript.MORE_THAN_FITS, 1),
+    /** Each heap: a roster is loaded although it does not fit. */
+    LOAD_IGNORES_HEAP(Invariant.HEAP_IS_BOUNDED, FaultScript.MORE_THAN_FITS, 1),
+    /** The count of crashes ends with the last replica. */
+    LOAD_FORGETS_CRASHES(Invariant.KILLER_IS_PAUSED, FaultScript.KILLER_ENDS_ALL, 1),
     /** A roster forgets that an attempt runs. */
     ATTEMPT_IS_FORGOTTEN(Invariant.ONE_ATTEMPT_AT_A_TIME, FaultScript.LATE_COMMITS, 1),
     /** A result is committed although another attempt has begun since. */
-    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 2),
+    COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 1),
     /** An update replaces a state that has changed since the caller read it. */
     UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 1),
     /** A row of the outbox is deleted, although its save is refused. */
@@ -62,16 +74,16 @@ enum PlantedBug {
     RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 2),
 
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
-    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 30),
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 44),
 
     /** A roster forgets that it has refused a send, and accepts a late copy. */
-    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 3),
+    REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 2),
 
     /** A full mailbox accepts messages. */
     SEND_IGNORES_LIMIT(Invariant.MAILBOX_IS_BOUNDED, FaultScript.SENDERS_NEVER_PAUSE, 1),
 
     /** A backup decides for itself whether a mailbox has room. */
-    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 4),
+    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 1),
 
     /** A save deletes a message that has become a dead letter. */
     DEAD_LETTER_IS_DELETED(Invariant.MESSAGE_TAKES_EFFECT, FaultScript.LATE_MESSAGES, 1),
@@ -80,7 +92,7 @@ enum PlantedBug {
     REMOVAL_IS_NOT_SAVED(Invariant.EFFECT_IS_SAVED_WITH_REMOVAL, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A load restores the newest message first. */
-    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 5),
+    LOAD_REVERSES_MAILBOX(Invariant.MESSAGES_KEEP_THEIR_ORDER, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 6),
 
     /** The check of a key reads only the store. */
     UNSAVED_KEY_IS_IGNORED(Invariant.KEY_TAKES_EFFECT_ONCE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 1),
@@ -95,7 +107,7 @@ enum PlantedBug {
     FOLLOW_UP_IS_NOT_SAVED(Invariant.FOLLOW_UP_TAKES_EFFECT, FaultScript.CRASH_AFTER_SAVE_OF_FOLLOW_UPS, 1),
 
     /** A caller gets its reply before the store has the outcome. */
-    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 4),
+    REPLY_PRECEDES_SAVE(Invariant.REPLY_STAYS_TRUE, FaultScript.CRASH_BEFORE_SAVE_OF_REPLY, 2),
 
     /** The first failure makes a dead letter. */
     MESSAGE_IS_NOT_RETRIED(Invariant.DEAD_LETTER_HAS_A_CAUSE, FaultScript.KEY_REPEATS_BEFORE_SAVE, 3),
@@ -237,11 +249,12 @@ enum PlantedBug {
                 TurnResults.of(results),
                 this == ATTEMPT_IS_FORGOTTEN ? new long[0] : exchange.running(),
                 exchange.epoch(),
-                exchange.isStopping());
+                exchange.isStopping(),
+                this == IDS_EXPIRE_BY_WALL_CLOCK ? exchange.here().since().toEpochMilli() : exchange.clusterTime());
     }
 
     InstanceTable instanceTable(SimulatedRows.Connection connection, SimulatedInstance instance) {
-        return new SimulatedInstanceTable(connection, instance.time::now) {
+        return new SimulatedInstanceTable(connection, instance::timeOfDatabase) {
             @Override
             public Contents read() {
                 Contents all = super.read();

@@ -29,7 +29,7 @@ final class ProgressChecker {
     /** Whether a call that begins now must succeed. */
     boolean mustServe(SimulatedInstance instance) {
         Scenario scenario = world.scenario;
-        boolean isHarmless = scenario.hasOnly(Fault.JOIN, Fault.MIGRATION)
+        boolean isHarmless = scenario.hasOnly(Fault.JOIN, Fault.MIGRATION, Fault.WRONG_CLOCKS)
                 || (scenario.hasOnly(Fault.CRASH, Fault.LEAVE) && scenario.instances() > 1)
                 || (scenario.hasOnly(Fault.ISOLATED_START) && scenario.hasStore())
                 || (scenario.hasOnly(Fault.OUTAGE, Fault.OUTAGE_FOR_SOME) && scenario.mode() != Scenario.Mode.STORED);
@@ -48,7 +48,14 @@ final class ProgressChecker {
                     expectFailover(takeover, running);
                 }
             }
-            case OUTAGE, OUTAGE_FOR_SOME, SLOW_DATABASE, LATE_COMMITS, ISOLATED_START -> {
+            case OUTAGE,
+                    OUTAGE_FOR_SOME,
+                    SLOW_DATABASE,
+                    LATE_COMMITS,
+                    ISOLATED_START,
+                    LONG_SAVES,
+                    ONLY_THE_STANDBY_ANSWERS,
+                    WRONG_CLOCKS -> {
                 MemberList list = world.database.rows.list;
                 time.briefly(
                         millis,
@@ -172,7 +179,11 @@ final class ProgressChecker {
                         : entry.paused()
                                 ? Roster.NEVER
                                 : Math.max(entry.dueSince(worker.nextTurnAt()), entry.heldUntil());
-                if (dueAt < dueBy - world.scenario.skewMillis() / 2) {
+                long error = world.instances.stream()
+                        .mapToLong(each -> world.clocks.error(each.host))
+                        .min()
+                        .orElse(0);
+                if (dueAt < dueBy + error - world.scenario.skewMillis() / 2) {
                     return worker;
                 }
             }

@@ -73,10 +73,10 @@ record Scenario(
     }
 
     /** The scenario of a {@link FaultScript}. */
-    static Scenario withOneRoster(List<Fault> faults, int instances, boolean awaitStore) {
+    static Scenario withOneRoster(Mode mode, List<Fault> faults, int instances, boolean awaitStore) {
         List<Role> roles = List.of(Role.FREQUENT, Role.RARE, Role.ONCE, Role.SLOW, Role.CRON, Role.FAILING);
         return new Scenario(
-                Mode.STORED,
+                mode,
                 faults.size() == 1,
                 faults,
                 roles,

@@ -12,10 +12,12 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.registry.protocol.Committer;
+import dev.dispatch.engine.registry.protocol.OwnerClocks;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.application.Exchange;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -37,11 +39,17 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         Cluster cluster = Stubs.of(Cluster.class, Map.of("getLocalMember", none -> member));
         return Stubs.of(
                 HazelcastInstance.class,
-                Map.of(
-                        "getCluster",
-                        none -> cluster,
-                        "getUserContext",
-                        none -> new ConcurrentHashMap<>(Map.of(Committer.KEY, instance.store()))));
+                Map.of("getCluster", none -> cluster, "getUserContext", none -> userContext()));
+    }
+
+    private Map<String, Object> userContext() {
+        Map<String, Object> context = new ConcurrentHashMap<>();
+        context.put(
+                OwnerClocks.KEY, new OwnerClocks(instance.clock, () -> Instant.ofEpochMilli(instance.clusterTime())));
+        if (world.scenario.hasStore()) {
+            context.put(Committer.KEY, instance.store());
+        }
+        return context;
     }
 
     RosterClient client() {
@@ -75,9 +83,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         methods.put("isOutnumbered", none -> instance.merges.isOutnumbered());
         Gate gate = gate();
         methods.put("gate", none -> gate);
-        methods.put(
-                "clusterTime",
-                none -> instance.member.view.master().instance.clock.millis());
+        methods.put("clusterTime", none -> instance.clusterTime());
         return Stubs.of(Instances.class, methods);
     }
 
@@ -95,6 +101,7 @@ record SimulatedAdapters(WorkerSimulation world, SimulatedInstance instance) {
         Map<String, Function<Object[], ?>> methods = new HashMap<>();
         methods.put("all", none -> world.keys);
         methods.put("own", none -> instance.member.own());
+        methods.put("areOfApplication", none -> true);
         methods.put("isServed", none -> true);
         methods.put("areStored", none -> world.scenario.hasStore());
         methods.put(

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.turn;
 
+import dev.dispatch.engine.sql.SimulatedStandby;
 import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.SimulatedRows;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ final class SimulatedDatabase {
 
     boolean wentBack;
 
+    private SimulatedRows standby = new SimulatedRows();
     private final WorkerSimulation world;
     private final VirtualTime time;
     private final List<SimulatedRows> backups = new ArrayList<>(List.of(new SimulatedRows()));
@@ -49,6 +51,11 @@ final class SimulatedDatabase {
         backups.add(rows.copy());
     }
 
+    void replicate() {
+        SimulatedRows copy = rows.copy();
+        time.briefly(4_000, () -> standby = copy);
+    }
+
     /** Restores any backup; the first one is empty. */
     void goBack() {
         backups.subList(world.random.nextInt(backups.size()) + 1, backups.size())
@@ -62,6 +69,12 @@ final class SimulatedDatabase {
         return new SimulatedRows.Connection() {
             @Override
             public <T> T read(Function<SimulatedRows, T> transaction) {
+                if (world.faults.isActive(Fault.ONLY_THE_STANDBY_ANSWERS)) {
+                    instance.sleep(latency());
+                    return world.bug == PlantedBug.STANDBY_IS_TRUSTED
+                            ? transaction.apply(standby)
+                            : SimulatedStandby.read(() -> transaction.apply(standby));
+                }
                 return execute(instance, transaction);
             }
 
@@ -120,7 +133,8 @@ final class SimulatedDatabase {
     }
 
     private boolean isAway(SimulatedInstance instance) {
-        return !outages.isEmpty() && outages.stream().anyMatch(outage -> outage.test(instance.host));
+        return world.faults.isActive(Fault.ONLY_THE_STANDBY_ANSWERS)
+                || (!outages.isEmpty() && outages.stream().anyMatch(outage -> outage.test(instance.host)));
     }
 
     private int latency() {

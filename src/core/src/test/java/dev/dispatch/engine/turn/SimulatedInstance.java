@@ -52,6 +52,8 @@ final class SimulatedInstance {
     /** Seconds ahead or behind, in some schedules. */
     final InstantSource clock;
 
+    final long skewAtStart;
+
     final WorkerKind<State> kind;
     final HazelcastInstance hazelcast;
     final RosterClient client;
@@ -90,7 +92,8 @@ final class SimulatedInstance {
         this.host = host;
         this.process = world.newId();
         int skew = world.random.nextInt(world.scenario.skewMillis() + 1) - world.scenario.skewMillis() / 2;
-        clock = () -> Instant.ofEpochMilli(time.now() + skew);
+        clock = () -> Instant.ofEpochMilli(time.now() + skew + world.clocks.error(host));
+        skewAtStart = clock.millis() - time.now();
         kind = world.workers.kind(this);
         member = new SimulatedMember(world, this);
         merges = new SimulatedMerges(world, this);
@@ -100,7 +103,13 @@ final class SimulatedInstance {
         client = adapters.client();
         acknowledgments = adapters.acknowledgments();
         kindClient = new KindClient<>(kind, clock);
-        kindClient.open(client, new KindClient.Context(Optional.empty(), bytes -> {}, acknowledgments, forwarder()));
+        kindClient.open(
+                client,
+                new KindClient.Context(
+                        Optional.empty(),
+                        world.heaps.budget(this, PlantedBug.OUTBOX_IGNORES_HEAP),
+                        acknowledgments,
+                        forwarder()));
         calls = store == null ? client : new DurableCallClient(kind.name(), client, acknowledgments);
         watch = new ClusterMonitor(client, clock);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
@@ -203,6 +212,14 @@ final class SimulatedInstance {
 
     <R extends @Nullable Object> CompletableFuture<R> submit(int key, EntryProcessor<Integer, Roster, R> command) {
         return new SimulatedInvocation<>(world, member, key, command).answer;
+    }
+
+    long clusterTime() {
+        return time.now() + member.clusterSkew;
+    }
+
+    long timeOfDatabase() {
+        return time.now() + world.clocks.error(SimulatedClocks.DATABASE);
     }
 
     boolean isAwake() {

@@ -8,8 +8,8 @@ import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.engine.cluster.transport.BackupPolicy;
 import dev.dispatch.engine.cluster.transport.Deferrable;
 import dev.dispatch.engine.registry.protocol.Call;
+import dev.dispatch.engine.registry.protocol.MemoryCall;
 import dev.dispatch.engine.registry.protocol.MessageCommand;
-import dev.dispatch.engine.registry.protocol.RefusableOperation;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.SaveCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
@@ -200,7 +200,7 @@ final class SimulatedInvocation<R extends @Nullable Object> {
     private Object command() {
         return processor instanceof Call call
                 ? call.request().command()
-                : processor instanceof RefusableOperation refusable ? refusable.command() : processor;
+                : processor instanceof MemoryCall inMemory ? inMemory.command() : processor;
     }
 
     @Override

@@ -20,6 +20,10 @@ final class SimulatedMember {
     final List<SimulatedInvocation<?>> invocations = new ArrayList<>();
 
     SimulatedView view;
+
+    /** How far the clock of its cluster is ahead. That clock starts with the wall clock of the first member, and never steps. */
+    long clusterSkew;
+
     boolean isAlive = true;
 
     /** Whether it hands over its replicas. */
@@ -36,6 +40,7 @@ final class SimulatedMember {
         this.world = world;
         this.instance = instance;
         this.id = world.newId();
+        this.clusterSkew = instance.skewAtStart;
         this.replicas = world.keys.stream().map(SimulatedReplica::new).toArray(SimulatedReplica[]::new);
         this.view = SimulatedView.alone(this, replicas.length);
     }
@@ -81,6 +86,7 @@ final class SimulatedMember {
     void install(SimulatedView next) {
         SimulatedView before = view;
         view = next;
+        clusterSkew = next.master().clusterSkew;
         before.members().stream().filter(member -> !next.has(member)).forEach(removed::add);
         silentMillis.keySet().retainAll(next.members());
         for (int key : world.keys) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ final class SimulatedSenders {
     final List<SimulatedMessage> all = new ArrayList<>();
 
     private final WorkerSimulation world;
+    private final Map<UUID, SimulatedMessage> byId = new HashMap<>();
 
     /** The instance of each thread that is running. */
     private final Map<String, SimulatedInstance> busy = new HashMap<>();
@@ -44,8 +46,12 @@ final class SimulatedSenders {
         this.world = world;
     }
 
+    /** A saved dead letter has no body, so each save must show its messages here first. */
     SimulatedMessage find(Message message) {
-        return all.get(SimulatedWorkers.number(message.body()));
+        if (message.hasBody()) {
+            byId.put(message.id(), all.get(SimulatedWorkers.number(message.body())));
+        }
+        return Objects.requireNonNull(byId.get(message.id()));
     }
 
     /** Begins a random activity, unless its thread is still busy. */

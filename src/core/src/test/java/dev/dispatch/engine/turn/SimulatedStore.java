@@ -70,9 +70,18 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
             @Override
             public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
                 Map<RosterId, RosterCheckpoint> sent = new TreeMap<>(checkpoints);
+                int statementMillis = world.bug == PlantedBug.WHOLE_SAVE_IS_ONE_WAIT ? 4_000 : 1_000;
+                for (int spent = 0;
+                        spent < 4_000 && world.faults.isActive(Fault.LONG_SAVES);
+                        spent += statementMillis) {
+                    var unused = await(() -> instance.await(statementMillis, () -> false));
+                }
+                sent.values()
+                        .forEach(
+                                each -> each.mail().messages().forEach(letter -> world.senders.find(letter.message())));
                 world.faults.beforeCommit(instance, sent.values());
                 sent.replaceAll((id, checkpoint) -> world.messageBugs.tamper(checkpoint));
-                return connection.write(rows -> save(rows, epoch, sent, now));
+                return await(() -> connection.write(rows -> save(rows, epoch, sent, now)));
             }
         };
         String host = world.scenario.hasOneHost() ? "host" : "host-" + instance.host;
@@ -110,7 +119,11 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
 
     void start(ClusterMonitor watch) {
         heartbeat.listenAt(address(instance));
-        loop.connect(instance.client.instances(), instance.acknowledgments);
+        loop.connect(
+                instance.client.instances(),
+                instance.acknowledgments,
+                world.heaps.budget(instance, PlantedBug.LOAD_IGNORES_HEAP));
+        loop.setCrashCheck(() -> heartbeat.hasSeenCrash() && world.bug != PlantedBug.LOAD_FORGETS_CRASHES);
         loop.simulate(committing::wake);
 
         loop.setRelay(table.relay(Map.of(SimulatedWorkers.KIND, instance.kindClient), instance.clock));
@@ -244,6 +257,7 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
         String outage = loop.outage();
         if (outage != null) {
             world.outageReportedAt = time.now();
+            world.require(Invariant.SLOW_STORE_IS_NOT_AWAY, !world.scenario.hasOnly(Fault.LONG_SAVES), () -> outage);
         }
         return outage;
     }
@@ -265,5 +279,15 @@ final class SimulatedStore implements LocalMember, Committer, PermitSource, Stor
     @Override
     public boolean requestRelay() {
         return loop.requestRelay();
+    }
+
+    @Override
+    public @Nullable String heapShortage() {
+        return loop.heapShortage();
+    }
+
+    @Override
+    public long savedNumber(String kind, int roster) {
+        return loop.savedNumber(kind, roster);
     }
 }

@@ -2,6 +2,7 @@ package dev.dispatch.engine.turn;
 
 import static dev.dispatch.engine.turn.SimulatedWorkers.describe;
 
+import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.NewWorker;
@@ -11,6 +12,7 @@ import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.schedule.Once;
 import dev.dispatch.engine.turn.SimulatedWorkers.Role;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -74,6 +76,21 @@ final class SimulatedTransactions {
             locked.remove(account);
             wakeRelays();
         });
+    }
+
+    /** Commits accounts that take no turns, and whose states are padded by so many bytes. */
+    void enlistLargeAccounts(int count, int bytes) {
+        for (int number = 0; number < count; number++) {
+            OutboxRow row = row(ACCOUNT + "large-" + number, Operation.ENLIST);
+            NewWorker small = Objects.requireNonNull(row.worker());
+            byte[] state = (new String(small.state(), StandardCharsets.UTF_8) + " ".repeat(bytes))
+                    .getBytes(StandardCharsets.UTF_8);
+            NewWorker large = new NewWorker(
+                    row.name(),
+                    state,
+                    WorkerEntry.Deadline.chosen(Roster.NEVER, small.next().schedule()));
+            commit(new OutboxRow(row.id(), row.roster(), row.operation(), row.createdAt(), row.name(), large));
+        }
     }
 
     /** Some of the wake-up calls after a commit are lost. */

@@ -22,7 +22,7 @@ final class SimulatedWorkers {
 
     private static final long CRON_MILLIS = 3_000;
 
-    /** The store does not count losses, so a worker that ends the only instance is never paused. */
+    /** Enough to pause a worker that ends the only instance, whose first crash nobody counts. */
     private static final int MAX_KILLED = 4;
 
     private static final Schedule RARE_IN_NEWER_VERSION = Schedule.every(Duration.ofSeconds(15));

@@ -46,6 +46,11 @@ final class TurnChecker {
 
     /** An owner has run a command other than a merge. */
     void changed(SimulatedMember owner, List<WorkerSnapshot> before, List<WorkerSnapshot> after) {
+        if (before.isEmpty()) { // a load counts crashes too
+            after.stream()
+                    .filter(worker -> WorkerEntry.of(worker).crashes() >= 3)
+                    .forEach(worker -> pausedAsKillers.add(worker.name()));
+        }
         for (WorkerSnapshot old : before) {
             followed.replace(old.name(), null);
             for (WorkerSnapshot worker : after) {

@@ -61,6 +61,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -97,6 +98,8 @@ class TurnLoopTests {
         gate.setPermitSource(() -> permit);
         gate.setFreezeCheck(() -> isSuspended);
         when(client.gate()).thenReturn(gate);
+        when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()));
+        when(client.instances().clusterTime()).then(call -> now.toEpochMilli());
         when(client.instances().process()).thenReturn(PROCESS);
         when(client.instances().host()).thenReturn("web-1");
         when(client.instances().processes()).thenReturn(Set.of(PROCESS));
@@ -217,7 +220,7 @@ class TurnLoopTests {
         TurnLoop<String> loop = loop(CompletableFuture.completedStage(rosters));
         when(client.rosters().own()).thenReturn(rosters.keySet());
         Exchange.Answer backlog =
-                new Exchange.Answer(List.of(), new long[0], 0, 0, false, false, true, RosterNews.NONE);
+                new Exchange.Answer(List.of(), new long[0], 0, 0, false, false, 0, true, RosterNews.NONE);
         // Each roster answers once. Its second exchange stays in flight, and so keeps the threads that it has reserved
         Set<Integer> answered = new HashSet<>();
         List<Integer> reserved = new ArrayList<>();

@@ -59,6 +59,8 @@ final class WorkerSimulation {
     final SimulatedNetwork network = new SimulatedNetwork(this);
     final SimulatedCluster cluster = new SimulatedCluster(this);
     final SimulatedDatabase database = new SimulatedDatabase(this);
+    final SimulatedHeaps heaps = new SimulatedHeaps(this);
+    final SimulatedClocks clocks = new SimulatedClocks(this);
     final SimulatedWorkers workers = new SimulatedWorkers(this);
     final SimulatedTransactions transactions = new SimulatedTransactions(this);
     final SimulatedReceivers receivers = new SimulatedReceivers(this);
@@ -131,6 +133,9 @@ final class WorkerSimulation {
         repeat(() -> random.nextInt(3_000), replicas::checkBackups);
         if (scenario.hasStore() && scenario.faults().contains(Fault.DATABASE_GOES_BACK)) {
             repeat(() -> random.nextInt(1_000), database::backUp);
+        }
+        if (scenario.faults().contains(Fault.ONLY_THE_STANDBY_ANSWERS)) {
+            repeat(() -> 200, database::replicate);
         }
         boolean findEachOther = random.nextInt(8) > 0;
         for (int i = 0; i < scenario.instances(); i++) {

@@ -45,7 +45,7 @@ public final class MemberConfig {
     public static final String PROTOCOL_VERSION = "The protocol of this version";
 
     /** Incremented by a version whose applications cannot share a cluster with older ones. */
-    private static final int PROTOCOL = 5;
+    private static final int PROTOCOL = 6;
 
     private static final int PARTITIONS = 53;
 

@@ -10,6 +10,8 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.member.HazelcastInternals;
 import dev.dispatch.engine.cluster.member.MemberConfig;
 import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +99,15 @@ public final class Transport {
     public void execute(Member target, Runnable task) {
         Data data = node.getSerializationService().toData(task);
         lane(0).submitRemote(target, 0, new Frame.Task(data), data);
+    }
+
+    /** The ids of the members that have a replica of an entry, among so many replicas. */
+    public List<UUID> holders(EntryId entry, int replicas) {
+        return IntStream.range(0, replicas)
+                .mapToObj(index -> Replica.holder(node, entry.partition(), index))
+                .filter(Objects::nonNull)
+                .map(Member::getUuid)
+                .toList();
     }
 
     private @Nullable Member reachableOwner(EntryId entry) {

@@ -45,7 +45,7 @@ public final class Call
         NOT_READY,
         /** Has not run: the roster comes from another load. */
         OTHER_LOAD,
-        /** Has not run: the deadline has passed, or the store is away and the caller insists on it. */
+        /** Has not run: the deadline has passed, the roster does not fit into the heap, or the store is away and the caller insists on it. */
         REFUSED,
         /** Has run, and needs no save. */
         REPLICATED,
@@ -66,6 +66,7 @@ public final class Call
 
     private final transient Request request;
     private transient volatile @Nullable Committer committer;
+    private transient volatile @Nullable OwnerClocks clocks;
     private transient volatile @Nullable RosterCommand<Integer> backupCommand;
     private transient volatile boolean awaitsSave;
     private transient volatile boolean isDeferred;
@@ -81,6 +82,7 @@ public final class Call
     @Override
     public void setHazelcastInstance(HazelcastInstance member) {
         committer = Committer.of(member);
+        clocks = OwnerClocks.of(member);
         isDeferred = false; // Hazelcast retries the same object if its roster has migrated meanwhile
     }
 
@@ -105,6 +107,10 @@ public final class Call
     @Override
     public Reply process(Entry<Integer, @Nullable Roster> entry) {
         Committer owner = committer;
+        String shortage = owner != null && entry.getValue() == null ? owner.heapShortage() : null;
+        if (shortage != null) {
+            return new Reply(Status.REFUSED, 0, 0, shortage);
+        }
         if (owner == null
                 || !(entry.getValue() instanceof WorkerRoster roster)
                 || !isReady(roster, owner.instances().gate().permit())) {
@@ -113,22 +119,23 @@ public final class Call
         if (roster.saveLog().loadId() != request.load()) {
             return new Reply(Status.OTHER_LOAD, 0, roster.saveLog().loadId(), "");
         }
-        if (owner.instances().clusterTime() > request.deadline()) {
+        WorkerCommand.Timed command = Objects.requireNonNull(clocks).stamp(request.command());
+        if (command.clusterTime() > request.deadline()) {
             return new Reply(Status.REFUSED, 0, 0, "The call has arrived too late");
         }
         if (request.acknowledge() == Acknowledge.MEMORY) {
-            return ran(Status.REPLICATED, execute(request.command(), roster));
+            return ran(Status.REPLICATED, execute(command, roster));
         }
         String outage = owner.outage();
         if (outage != null) {
             return request.acknowledge() == Acknowledge.STORED
                     ? new Reply(Status.REFUSED, 0, 0, outage)
-                    : ran(Status.NOT_DURABLE, execute(request.command(), roster));
+                    : ran(Status.NOT_DURABLE, execute(command, roster));
         }
         if (!request.command().awaitsStore()) {
-            return ran(Status.REPLICATED, execute(request.command(), roster));
+            return ran(Status.REPLICATED, execute(command, roster));
         }
-        int answer = execute(new WorkerCommand.Awaited(request.command()), roster);
+        int answer = execute(new WorkerCommand.Awaited(command), roster);
         if (request.command().isConflict(answer)) {
             return ran(Status.REPLICATED, answer);
         }

@@ -16,6 +16,13 @@ public interface Committer {
     @Nullable
     String outage();
 
+    /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */
+    @Nullable
+    String heapShortage();
+
+    /** The number of the last mark that this instance has saved for a roster; 0 before the first. */
+    long savedNumber(String kind, int roster);
+
     /** Adds a roster to the next commit, and wakes the loop. */
     void requestSave(String kind, int roster);
 

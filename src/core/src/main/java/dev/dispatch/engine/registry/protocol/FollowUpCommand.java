@@ -1,6 +1,5 @@
 package dev.dispatch.engine.registry.protocol;
 
-import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.application.FollowUp;
@@ -92,6 +91,10 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
      */
     record Apply(List<FollowUp> followUps, @Nullable UpdateWorker replacement, int limit, long now)
             implements FollowUpCommand {
+        @Override
+        public Apply at(long ownerTime) {
+            return new Apply(followUps, replacement == null ? null : replacement.at(ownerTime), limit, ownerTime);
+        }
 
         @Override
         public Integer run(WorkerRoster roster) {
@@ -100,11 +103,11 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
                 // After the receipt is forgotten, the processed command still stops a late copy
                 FollowUpReceipts applied = roster.messages().appliedFollowUps();
                 boolean isNew = !applied.contains(followUp)
-                        && roster.processedCommands().answerTo(followUp.id(), now) == null;
+                        && roster.processedCommands().answerTo(followUp.id()) == null;
                 if (isNew && !tryOn(roster, followUp)) {
                     break;
                 }
-                roster.processedCommands().record(followUp.id(), 1, now);
+                roster.processedCommands().record(followUp.id(), 1);
                 applied.add(followUp, now);
                 done++;
             }
@@ -144,11 +147,6 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
             return done == 0 && replacement != null
                     ? replacement.forBackups(WorkerRoster.UpdateResult.OUTDATED.ordinal())
                     : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
-        }
-
-        @Override
-        public EntryProcessor<Integer, Roster, @Nullable Integer> operation() {
-            return new RefusableOperation(this);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.dispatch.engine.registry.protocol;
 
-import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.roster.Roster;
@@ -19,13 +18,16 @@ public interface MessageCommand extends WorkerCommand<Integer> {
     /** Answers the ordinal of the result of {@link MessageHandler#send}. A refusal is remembered too, so a late copy cannot overturn it. */
     record Send(UUID command, Message message, @Nullable NewWorker initial, int limit, long now)
             implements MessageCommand {
+        @Override
+        public Send at(long ownerTime) {
+            return new Send(command, message, initial, limit, ownerTime);
+        }
 
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands()
                     .once(
                             command,
-                            now,
                             () -> roster.messages()
                                     .send(message, initial, limit, now)
                                     .ordinal());
@@ -50,11 +52,6 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         public RosterCommand<Integer> forBackups(Integer answer) {
             return isConflict(answer) ? new Refuse(command, answer, now) : new Accept(command, message, initial, now);
         }
-
-        @Override
-        public EntryProcessor<Integer, Roster, @Nullable Integer> operation() {
-            return new RefusableOperation(this);
-        }
     }
 
     /** Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or no worker, and drop the message. */
@@ -62,7 +59,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.processedCommands().once(command, now, () -> {
+            return roster.processedCommands().once(command, () -> {
                 roster.messages().forward(message, initial, Integer.MAX_VALUE, now);
                 return MessageHandler.SendResult.ACCEPTED.ordinal();
             });
@@ -74,19 +71,22 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public Integer run(WorkerRoster roster) {
-            return roster.processedCommands().once(command, now, () -> answer);
+            return roster.processedCommands().once(command, () -> answer);
         }
     }
 
     /** Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see {@link MessageHandler#forward}. */
     record Forward(Message message, @Nullable NewWorker initial, long now) implements MessageCommand {
+        @Override
+        public Forward at(long ownerTime) {
+            return new Forward(message, initial, ownerTime);
+        }
 
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands()
                     .once(
                             message.id(),
-                            now,
                             () -> roster.messages().forward(message, initial, Integer.MAX_VALUE, now) ? 1 : 0);
         }
 
@@ -102,7 +102,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands()
-                    .once(command, now, () -> roster.messages().claim(message, token) ? 1 : 0);
+                    .once(command, () -> roster.messages().claim(message, token) ? 1 : 0);
         }
 
         @Override

@@ -37,6 +37,7 @@ import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.NewWorkers;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.RejectedWorker;
+import dev.dispatch.engine.roster.application.RosterBytes;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.SaveLog;
 import dev.dispatch.engine.roster.application.TurnEffects;
@@ -107,6 +108,7 @@ public final class ProtocolTypes {
                 recordType("dispatch.apply-follow-ups", FollowUpCommand.Apply.class),
                 recordType("dispatch.confirm-follow-ups", FollowUpCommand.Confirm.class),
                 recordType("dispatch.forget-follow-ups", FollowUpCommand.Forget.class),
+                recordType("dispatch.timed", WorkerCommand.Timed.class),
                 recordType("dispatch.awaited", WorkerCommand.Awaited.class),
                 recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
                 recordType("dispatch.refuse-update", WorkerCommand.RefuseUpdate.class),
@@ -151,12 +153,19 @@ public final class ProtocolTypes {
                 recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
                 update,
                 new CompactType<>(
-                        "dispatch.refusable-operation",
-                        new RefusableOperation(update.specimen()),
-                        in -> new RefusableOperation(Objects.requireNonNull(in.readCompact("command"))),
+                        "dispatch.memory-call",
+                        new MemoryCall(update.specimen()),
+                        in -> new MemoryCall(Objects.requireNonNull(in.readCompact("command"))),
                         (out, each) -> out.writeCompact("command", each.command())),
                 recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
                 recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),
+                recordType("dispatch.measure-heap", SaveCommand.MeasureHeap.class),
+                recordType("dispatch.roster-bytes", RosterBytes.class),
+                new CompactType<>(
+                        "dispatch.find-heap-shortage",
+                        new FindHeapShortage(),
+                        in -> new FindHeapShortage(),
+                        (out, query) -> {}),
                 recordType("dispatch.list-names", RosterQuery.ListNames.class),
                 recordType("dispatch.names", RosterQuery.Names.class),
                 recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),

@@ -36,8 +36,8 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
         return this;
     }
 
-    /** What carries one copy of this command to the owner, unless a {@link Call} does. Override it together with {@link #forBackups}. */
-    default EntryProcessor<Integer, Roster, @Nullable R> operation() {
+    /** This command with the wall clock of the owner. A command that makes something due needs that, because the caller's clock may differ. */
+    default RosterCommand<R> at(long ownerTime) {
         return this;
     }
 
@@ -50,6 +50,11 @@ public interface RosterCommand<R> extends EntryProcessor<Integer, Roster, @Nulla
 
     /** Terminates the selected workers of a roster, and answers how many there were. */
     record Terminate(UUID command, WorkerSelection selection, long now) implements RosterCommand<Integer> {
+        @Override
+        public Terminate at(long ownerTime) {
+            return new Terminate(command, selection, ownerTime);
+        }
+
         @Override
         public Integer run(Roster roster) {
             return roster.terminate(command, selection, now);

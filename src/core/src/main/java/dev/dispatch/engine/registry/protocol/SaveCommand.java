@@ -6,6 +6,7 @@ import dev.dispatch.engine.cluster.transport.BackupPolicy;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.application.Mark;
 import dev.dispatch.engine.roster.application.RejectedWorker;
+import dev.dispatch.engine.roster.application.RosterBytes;
 import dev.dispatch.engine.roster.application.RosterCheckpoint;
 import dev.dispatch.engine.roster.application.SaveLog;
 import dev.dispatch.engine.roster.application.WorkerRoster;
@@ -29,6 +30,13 @@ public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullabl
         @Override
         public SaveLog.Summary run(WorkerRoster roster) {
             return roster.summary();
+        }
+    }
+
+    record MeasureHeap() implements SaveCommand<RosterBytes>, ReadOnly {
+        @Override
+        public RosterBytes run(WorkerRoster roster) {
+            return roster.bytes();
         }
     }
 

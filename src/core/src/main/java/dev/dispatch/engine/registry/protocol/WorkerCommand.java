@@ -44,6 +44,20 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         }
     }
 
+    /** A command with the times at which its owner has run it; see {@link WorkerRoster#setTime}. */
+    record Timed(RosterCommand<Integer> command, long wallTime, long clusterTime) implements WorkerCommand<Integer> {
+        @Override
+        public Integer run(WorkerRoster roster) {
+            roster.setTime(wallTime, clusterTime);
+            return command.run(roster);
+        }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return new Timed(command.forBackups(answer), wallTime, clusterTime);
+        }
+    }
+
     /** A query that has no answer until the roster {@linkplain WorkerRoster#isComparedIn is compared} in an epoch. */
     record IfCompared<R>(long epoch, RosterQuery<R> query) implements RosterQuery<R> {
         @Override
@@ -87,6 +101,12 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
             long plannedAt,
             long now)
             implements WorkerCommand<Integer> {
+        @Override
+        public UpdateWorker at(long ownerTime) {
+            return new UpdateWorker(
+                    command, name, enlistedAt, revision, state, isEqual, nextTurnAt, schedule, plannedAt, ownerTime);
+        }
+
         /** Answers the ordinal of the {@link WorkerRoster.UpdateResult}. */
         @Override
         public Integer run(WorkerRoster roster) {
@@ -115,11 +135,6 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
         @Override
         public RosterCommand<Integer> forBackups(Integer answer) {
             return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision, now) : this;
-        }
-
-        @Override
-        public EntryProcessor<Integer, Roster, @Nullable Integer> operation() {
-            return new RefusableOperation(this);
         }
     }
 
@@ -177,6 +192,11 @@ public interface WorkerCommand<R> extends RosterCommand<R> {
     /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
     record ControlWorkers(UUID command, WorkerSelection selection, WorkerRoster.Control steering, long now)
             implements WorkerCommand<Integer> {
+        @Override
+        public ControlWorkers at(long ownerTime) {
+            return new ControlWorkers(command, selection, steering, ownerTime);
+        }
+
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.control(command, selection, steering, now);

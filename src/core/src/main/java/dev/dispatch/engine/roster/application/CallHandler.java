@@ -90,17 +90,17 @@ final class CallHandler {
         statistics.recordWaitIfOverdue(slot, now);
         lifecycle.update(slot, entry, state, isEqual, next, now);
         messages.keepWorker(name);
-        return remember(command, UpdateResult.MADE, now);
+        return remember(command, UpdateResult.MADE);
     }
 
     UpdateResult refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
         UpdateResult answer = checkUpdate(command, name, enlistedAt, revision, now);
-        return answer != null ? answer : remember(command, UpdateResult.OUTDATED, now);
+        return answer != null ? answer : remember(command, UpdateResult.OUTDATED);
     }
 
     /** Answers an update that is a duplicate or has a conflict. Returns null if the update can be made. */
     private @Nullable UpdateResult checkUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
-        Integer earlierAnswer = roster.processedCommands().answerTo(command, now);
+        Integer earlierAnswer = roster.processedCommands().answerTo(command);
         if (earlierAnswer != null) {
             return UpdateResult.values()[earlierAnswer];
         }
@@ -113,7 +113,7 @@ final class CallHandler {
             holdForUpdate(slot, entry, now);
             // The refusal is remembered, because an abandoned attempt keeps the revision. A duplicate of this
             // command would then succeed, while its caller retries with a new command
-            return remember(command, UpdateResult.BUSY, now);
+            return remember(command, UpdateResult.BUSY);
         }
         if (entry.revision() != revision) {
             // A flood of conflicting updates must not starve a turn or a message that is overdue
@@ -124,7 +124,7 @@ final class CallHandler {
         }
         if (dueTurns.wasBlockedByCall(name, now, YIELD_MILLIS)) {
             // The turn comes first, or it would wait for one save after the other
-            return remember(command, UpdateResult.OUTDATED, now);
+            return remember(command, UpdateResult.OUTDATED);
         }
         return null;
     }
@@ -143,7 +143,7 @@ final class CallHandler {
     }
 
     int control(UUID command, WorkerSelection selection, Control action, long now) {
-        Integer earlierAnswer = roster.processedCommands().answerTo(command, now);
+        Integer earlierAnswer = roster.processedCommands().answerTo(command);
         if (earlierAnswer != null) {
             return earlierAnswer;
         }
@@ -164,7 +164,7 @@ final class CallHandler {
             }
             changed++;
         }
-        return roster.processedCommands().record(command, changed, now);
+        return roster.processedCommands().record(command, changed);
     }
 
     /** Delays the next attempt, so that the caller of a refused update can retry before it. */
@@ -179,8 +179,8 @@ final class CallHandler {
         }
     }
 
-    private UpdateResult remember(UUID command, UpdateResult answer, long now) {
-        roster.processedCommands().record(command, answer.ordinal(), now);
+    private UpdateResult remember(UUID command, UpdateResult answer) {
+        roster.processedCommands().record(command, answer.ordinal());
         return answer;
     }
 }

@@ -2,6 +2,7 @@ package dev.dispatch.engine.roster.application;
 
 import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.MailChange;
+import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import java.util.Objects;
 import java.util.function.IntSupplier;
@@ -12,11 +13,17 @@ import org.jspecify.annotations.Nullable;
  * decides whether a change is also queued for the next save, or deferred because its worker takes turns often.
  */
 final class ChangeTracker {
+    /** For so long after a crash has taken all replicas, the store gets each attempt. It counts from the first request for turns. */
+    private static final long RECORDING_MILLIS = 30_000;
+
     private final EntryColumns workers;
     private final @Nullable SaveLog log;
 
     /** True only while a command runs whose caller waits for the store. */
     private boolean isCallerWaiting;
+
+    /** In the time of the cluster; 0 if the recording is over, and {@link Roster#NEVER} until its time begins to count. */
+    long recordsUntil;
 
     ChangeTracker(EntryColumns workers, @Nullable SaveLog log) {
         this.workers = workers;
@@ -66,6 +73,15 @@ final class ChangeTracker {
         workers.deferred.clear();
     }
 
+    /** Whether the store must have an attempt of this worker before it begins; see {@link CrashSuspicion}. */
+    boolean recordsAttemptsOf(WorkerEntry entry) {
+        return log != null && (recordsUntil != 0 || entry.crashes() > 0);
+    }
+
+    void onRequestForTurns(long clusterTime) {
+        recordsUntil = clusterTime > recordsUntil ? 0 : Math.min(recordsUntil, clusterTime + RECORDING_MILLIS);
+    }
+
     /**
      * Records the result of an attempt. It is deferred if the next attempt is due in the same save period.
      *
@@ -75,6 +91,7 @@ final class ChangeTracker {
     void attemptEnded(int slot, WorkerEntry before, boolean mustSave) {
         if (mustSave
                 || before.paused()
+                || recordsAttemptsOf(before)
                 || savePeriod(slot, before.runningAttempt().dueAt()) != savePeriod(slot, workers.nextTurnAt[slot])) {
             save(slot);
         } else {
@@ -143,6 +160,11 @@ final class ChangeTracker {
     /** See {@link SaveLog#isUnsaved}; false without a store. */
     boolean isUnsaved(String name) {
         return log != null && log.isUnsaved(name);
+    }
+
+    /** See {@link UnsavedMail#isBehindWith}; false without a store. */
+    boolean isBehindWith(String name) {
+        return log != null && log.mail().isBehindWith(name);
     }
 
     SaveLog.@Nullable Snapshot snapshot() {

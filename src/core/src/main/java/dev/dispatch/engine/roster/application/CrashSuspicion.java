@@ -16,6 +16,9 @@ import java.util.UUID;
  *       Each instance then runs one suspect at a time.
  *   <li>After the third crash in a row, the worker is paused. If it was handling a message, that message becomes a dead letter instead.
  * </ol>
+ *
+ * <p>A crash can take all replicas of a roster. So while a crash is likely, the store gets each attempt before it begins, and the next load
+ * counts it; see {@link ChangeTracker#recordsAttemptsOf}.
  */
 final class CrashSuspicion {
     static final int CRASHES_OF_A_SUSPECT = 2;

@@ -60,13 +60,17 @@ final class DueTurns {
         if (!changes.isComparedIn(exchange.epoch())) {
             // This replica may be stale, so all turns wait until it is compared with the store
             long recheckAt = Math.max(deadlines.earliest(), now + SAVE_RECHECK_MILLIS);
-            return new Answer(List.of(), revoked, recheckAt, Roster.NEVER, false, false, true, RosterNews.NONE);
+            return new Answer(List.of(), revoked, recheckAt, Roster.NEVER, false, false, 0, true, RosterNews.NONE);
         }
         blockedByCalls = new HashSet<>();
         lastHandOutAt = now;
+        if (request.limit() > 0) {
+            changes.onRequestForTurns(exchange.clusterTime());
+        }
         List<WorkerSnapshot> due = new ArrayList<>();
         long recheckAt = Roster.NEVER;
         long waitingSince = Roster.NEVER;
+        long recordedAt = 0;
         int suspects = 0;
         int unsaved = 0;
         while (deadlines.earliest() <= now && unsaved < MAX_UNSAVED_SKIPPED) {
@@ -76,7 +80,10 @@ final class DueTurns {
             Envelope message = nextMessage(slot, request, now);
             boolean awaitsSend = message != null && mustWait(message, request);
             boolean awaitsCall = request.awaitsCalls() && changes.isAwaited(name);
-            boolean awaitsSave = awaitsCall || awaitsSend || (request.awaitsStore() && changes.isUnsaved(name));
+            boolean awaitsSave = awaitsCall
+                    || awaitsSend
+                    || (request.awaitsCalls() && changes.isBehindWith(name))
+                    || (request.awaitsStore() && changes.isUnsaved(name));
             boolean isBlocked = awaitsSave || attempts.hasOrphan(name);
             if (!isBlocked && entry.isSuspect()) {
                 suspects++;
@@ -92,6 +99,10 @@ final class DueTurns {
                         message,
                         message != null && messages.isRepeat(message, now));
                 due.add(workers.asStored(slot));
+                if (changes.recordsAttemptsOf(entry)) {
+                    changes.save(slot);
+                    recordedAt = changes.log().requiredNumber();
+                }
                 continue;
             }
             waitingSince = Math.min(waitingSince, workers.dueSince(slot));
@@ -107,7 +118,8 @@ final class DueTurns {
         }
         long nextTurnAt = unsaved < MAX_UNSAVED_SKIPPED ? Math.min(recheckAt, deadlines.earliest()) : recheckAt;
         deadlines.restoreSkipped();
-        return new Answer(due, revoked, nextTurnAt, waitingSince, suspects > 0, unsaved > 0, true, RosterNews.NONE);
+        return new Answer(
+                due, revoked, nextTurnAt, waitingSince, suspects > 0, unsaved > 0, recordedAt, true, RosterNews.NONE);
     }
 
     /** Chooses what a due worker does next: whatever has been due for longer, so neither starves. Null for the scheduled turn. */

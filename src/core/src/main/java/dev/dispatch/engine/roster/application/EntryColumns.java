@@ -70,6 +70,18 @@ final class EntryColumns extends WorkerColumns {
         running.set(slot, entry.attempt() != null);
     }
 
+    /** Estimates the size of the {@link #deferred} states from a few of them. */
+    long deferredBytes() {
+        return deferred.isEmpty()
+                ? 0
+                : (long) (deferred.cardinality()
+                        * deferred.stream()
+                                .limit(16)
+                                .map(slot -> entry(slot).state().length)
+                                .average()
+                                .orElse(0));
+    }
+
     EntryCounts counts() {
         return entries.counts();
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * One round trip from a turn loop to a {@link WorkerRoster}. The loop delivers the results of attempts, and gets due
  * turns in exchange.
  *
- * @param here the sending member, with the present time
+ * @param here the sending member, with the time of its wall clock
  * @param process the sending process, which keeps its id when its member rejoins
  * @param host the host name of the sender, for histories
  * @param request null if the roster has moved away, so that the sender only delivers its last results
@@ -33,12 +33,13 @@ public record Exchange(
         TurnResults results,
         long[] running,
         long epoch,
-        boolean isStopping) {
+        boolean isStopping,
+        long clusterTime) {
     public Exchange {
         host = host.intern(); // each history refers to it
     }
 
-    /** An exchange of a process that is not stopping. */
+    /** An exchange of a process that is not stopping, and whose wall clock has the time of the cluster. */
     public Exchange(
             Placement here,
             UUID process,
@@ -48,7 +49,17 @@ public record Exchange(
             TurnResults results,
             long[] running,
             long epoch) {
-        this(here, process, host, request, firstToken, results, running, epoch, false);
+        this(
+                here,
+                process,
+                host,
+                request,
+                firstToken,
+                results,
+                running,
+                epoch,
+                false,
+                here.since().toEpochMilli());
     }
 
     /** The time of this exchange, in epoch milliseconds. */
@@ -58,7 +69,7 @@ public record Exchange(
 
     /** This exchange without its request, for a roster that has moved to another process. */
     public Exchange withoutRequest() {
-        return new Exchange(here, process, host, null, firstToken, results, running, epoch, isStopping);
+        return new Exchange(here, process, host, null, firstToken, results, running, epoch, isStopping, clusterTime);
     }
 
     /**
@@ -69,7 +80,8 @@ public record Exchange(
      * @param limit how many turns the home can take
      * @param takesSuspect whether one of these turns may be that of a {@linkplain CrashSuspicion suspect}
      * @param awaitsStore whether each turn waits until the store has the state that the turn starts from
-     * @param awaitsCalls whether a turn waits while the call that has set its state waits for the store
+     * @param awaitsCalls whether the store answers. A turn then waits for the save of the call that has set its state, and of a backlog of
+     *     its own follow-ups
      */
     public record Request(
             Set<UUID> processes,
@@ -88,6 +100,7 @@ public record Exchange(
      * @param waitingSince since when the oldest due turn has been unable to begin; {@link Roster#NEVER} if none is
      * @param hasSuspect whether the turn of a suspect is due that no process has yet
      * @param awaitsSave whether a due turn waits for the store
+     * @param recordedAt the number of the mark that the store should have before these turns begin; 0 if they need not wait
      * @param isAtHome false if the roster is elsewhere or not loaded; then it has no {@link Watcher}
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -98,10 +111,11 @@ public record Exchange(
             long waitingSince,
             boolean hasSuspect,
             boolean awaitsSave,
+            long recordedAt,
             boolean isAtHome,
             RosterNews news) {
         public Answer(long[] revoked) {
-            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, false, RosterNews.NONE);
+            this(List.of(), revoked, Roster.NEVER, Roster.NEVER, false, false, 0, false, RosterNews.NONE);
         }
 
         /** This answer with news, and with the time at which the roster needs an exchange even if no turn is due. */
@@ -113,6 +127,7 @@ public record Exchange(
                     waitingSince,
                     hasSuspect,
                     awaitsSave,
+                    recordedAt,
                     isAtHome,
                     latest);
         }

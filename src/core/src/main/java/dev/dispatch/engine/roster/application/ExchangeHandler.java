@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Executes an {@link Exchange}: records where the roster lives, ends the attempts that are over, and hands out due turns. */
 final class ExchangeHandler {
     private final Roster roster;
+    private final RosterClock clock;
     private final RunningAttempts attempts;
     private final DueTurns dueTurns;
     private final OutboxHandler outbox;
@@ -24,6 +25,7 @@ final class ExchangeHandler {
 
     ExchangeHandler(
             Roster roster,
+            RosterClock clock,
             RunningAttempts attempts,
             DueTurns dueTurns,
             OutboxHandler outbox,
@@ -31,6 +33,7 @@ final class ExchangeHandler {
             VersionClock versions,
             TurnLoopNotifier home) {
         this.roster = roster;
+        this.clock = clock;
         this.attempts = attempts;
         this.dueTurns = dueTurns;
         this.outbox = outbox;
@@ -48,12 +51,15 @@ final class ExchangeHandler {
             latestTokens.keySet().retainAll(request.processes());
         }
         latestTokens.put(exchange.process(), exchange.firstToken());
-        roster.expire(exchange.now());
         // A former home only delivers its last results
-        return request == null ? new Answer(attempts.reconcile(exchange)) : executeAtHome(exchange, request, watcher);
+        return request == null
+                ? clock.runWithClockOf(exchange, () -> new Answer(attempts.reconcile(exchange)))
+                : executeAtHome(exchange, request, watcher);
     }
 
     private Answer executeAtHome(Exchange exchange, Request request, @Nullable Watcher watcher) {
+        clock.set(exchange.now(), exchange.clusterTime());
+        roster.expire(exchange.now());
         UUID member = exchange.here().centerId();
         boolean wasWatched = roster.isServedBy(member);
         if (!roster.isAt(member)) {

@@ -16,11 +16,4 @@ public record FollowUp(UUID id, String name, OutboxRow row) implements MailChang
     public Object identity() {
         return List.of(id, name);
     }
-
-    long heapBytes() {
-        return (row.message() == null ? 0 : row.message().heapBytes())
-                + WorkerRoster.heapBytes(
-                        row.name(),
-                        row.worker() == null ? new byte[0] : row.worker().state());
-    }
 }

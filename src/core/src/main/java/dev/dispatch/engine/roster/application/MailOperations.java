@@ -3,11 +3,13 @@ package dev.dispatch.engine.roster.application;
 import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.mailbox.Mailboxes;
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.table.NameIndex;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class MailOperations {
 
     /** Positions can be equal after a merge. */
-    private static final Comparator<Envelope> BY_ARRIVAL =
+    public static final Comparator<Envelope> BY_ARRIVAL =
             Comparator.comparingLong(Envelope::position).thenComparing(Envelope::id);
 
     private final EntryColumns workers;
@@ -46,10 +48,17 @@ public final class MailOperations {
     public Stream<Envelope> select(MessageSelection selection) {
         Predicate<String> selectsName = selection.workers().selectsName();
         Stream<Envelope> ofWorkers = selection.isDead()
-                ? deadLetters().filter(each -> selectsName.test(each.name()))
+                ? deadLetters(selection.ids()).filter(each -> selectsName.test(each.name()))
                 : selection.workers().names().stream().flatMap(name -> mailbox(name).stream());
         return ofWorkers.filter(each -> MessageSelection.timeOf(each) <= selection.until()
                 && (selection.ids().isEmpty() || selection.ids().contains(each.id())));
+    }
+
+    /** All dead letters if there are no ids. */
+    private Stream<Envelope> deadLetters(Set<UUID> ids) {
+        return ids.isEmpty()
+                ? deadLetters()
+                : ids.stream().map(mailboxes::findDeadLetter).filter(each -> each != null && !messages.isHidden(each));
     }
 
     public MailCount count() {
@@ -61,10 +70,11 @@ public final class MailOperations {
 
     /**
      * Moves a dead letter to the end of its mailbox, or makes the retry of a first message due now. Returns false if there is no such message, or
-     * if {@link MessageHandler#send} would refuse it.
+     * if {@link MessageHandler#send} would refuse it. The caller brings the body, which the roster may have left to the store.
      */
-    public boolean retry(String name, UUID id, @Nullable NewWorker initial, int limit, long now) {
-        Envelope envelope = findIdle(name, id);
+    public boolean retry(Message message, @Nullable NewWorker initial, int limit, long now) {
+        String name = message.name();
+        Envelope envelope = findIdle(name, message.id());
         if (envelope == null) {
             return false;
         }
@@ -76,14 +86,18 @@ public final class MailOperations {
             return false;
         }
         mailboxes.remove(envelope);
-        changes.mailChanged(messages.append(envelope.message(), initial, now));
+        changes.mailChanged(messages.append(message, initial, now));
         return true;
     }
 
-    /** Retries the selected messages in the order of their arrival, and returns how many. {@code initial} has the workers that may be created. */
-    public int retry(MessageSelection selection, List<NewWorker> initial, int limit, long now) {
+    /** Retries messages in this order, and returns how many. {@code initial} has the workers that may be created. */
+    public int retry(List<Message> all, List<NewWorker> initial, int limit, long now) {
         Map<String, NewWorker> byName = initial.stream().collect(Collectors.toMap(NewWorker::name, worker -> worker));
-        return change(selection, each -> retry(each.name(), each.id(), byName.get(each.name()), limit, now));
+        int retried = 0;
+        for (Message message : all) {
+            retried += retry(message, byName.get(message.name()), limit, now) ? 1 : 0;
+        }
+        return retried;
     }
 
     /** Removes a dead letter or a waiting message. Returns false if there is none, or if it is being handled. */
@@ -102,13 +116,9 @@ public final class MailOperations {
 
     /** Discards the selected messages, and returns how many. */
     public int discard(MessageSelection selection, long now) {
-        return change(selection, each -> discard(each.name(), each.id(), now));
-    }
-
-    private int change(MessageSelection selection, Predicate<Envelope> change) {
         int changed = 0;
         for (Envelope envelope : select(selection).sorted(BY_ARRIVAL).toList()) {
-            changed += change.test(envelope) ? 1 : 0;
+            changed += discard(envelope.name(), envelope.id(), now) ? 1 : 0;
         }
         return changed;
     }

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only a living worker has a mailbox. A message that cannot be handled becomes a dead letter, so none is dropped silently.
  */
 public final class MessageHandler {
+    public static final String TERMINATED = "The worker was terminated";
 
     /** Expired keys and replies wait this long for an exchange that is due anyway. */
     private static final long CLEANUP_DELAY_MILLIS = 5_000;
@@ -110,11 +111,7 @@ public final class MessageHandler {
     public boolean forward(Message message, @Nullable NewWorker initial, int limit, long now) {
         SendResult result = send(message, initial, limit, now);
         if (result == SendResult.NO_WORKER) {
-            addDeadLetter(
-                    new Envelope(message, mailboxes.lastPosition() + 1, Envelope.Status.WAITING, now),
-                    "There is no such worker",
-                    0,
-                    now);
+            giveUp(message, "There is no such worker", now);
         }
         return result != SendResult.FULL;
     }
@@ -285,6 +282,12 @@ public final class MessageHandler {
 
     // Dead letters
 
+    /** Makes a dead letter of a message that was in no mailbox. */
+    public void giveUp(Message message, String reason, long now) {
+        addDeadLetter(
+                new Envelope(message, mailboxes.lastPosition() + 1, Envelope.Status.WAITING, now), reason, 0, now);
+    }
+
     void giveUpFirst(int slot, String reason, long now) {
         Envelope first = Objects.requireNonNull(workers.firstMessage(slot));
         mailboxes.remove(first);
@@ -397,6 +400,16 @@ public final class MessageHandler {
         replies.expire(now, reply -> forget(reply, this::report));
     }
 
+    /** See {@link RosterClock}. Only the retry of a failed message can be due later than now. */
+    void shiftTimes(long millis, long now) {
+        replies.shift(millis);
+        for (String name : mailboxes.names()) {
+            mailboxes.reschedule(
+                    name, each -> Math.min(each.dueAt() + millis, each.attempts() == 0 ? now : Roster.NEVER));
+            refresh(name);
+        }
+    }
+
     long nextCleanupAt() {
         long expiry = Math.min(keys.nextExpiry(), replies.nextExpiry());
         return expiry == Roster.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
@@ -406,8 +419,8 @@ public final class MessageHandler {
         Stream<? extends MailChange> pending = changes.hasStore()
                 ? changes.log().mail().changes().stream().map(UnsavedMail.Change::item)
                 : followUps.all();
-        long pendingBytes = pending.mapToLong(
-                        change -> CHANGE_BYTES + (change instanceof FollowUp followUp ? followUp.heapBytes() : 0))
+        long pendingBytes = pending.mapToLong(change -> CHANGE_BYTES
+                        + (change instanceof FollowUp followUp ? followUp.row().heapBytes() : 0))
                 .sum();
         return mailboxes.heapBytes()
                 + replies.heapBytes()
@@ -416,13 +429,17 @@ public final class MessageHandler {
                 + pendingBytes;
     }
 
-    /** Adds a message from the store. All workers must be restored before, and the messages of a worker must come in the order of their positions. */
-    public void restore(Envelope envelope, long now) {
-        if (envelope.isDead() || workers.find(envelope.name()) != NameIndex.ABSENT) {
-            mailboxes.add(envelope);
-            refresh(envelope.name());
-        } else {
-            addDeadLetter(envelope, "The store has no such worker", 0, now);
+    /** Adds a message from the store. The messages of a worker must come in the order of their positions. */
+    public void restore(Envelope envelope) {
+        mailboxes.add(envelope);
+    }
+
+    void finishLoad(long now) {
+        for (String name : List.copyOf(mailboxes.names())) {
+            if (workers.find(name) == NameIndex.ABSENT) {
+                giveUpAll(name, "The store has no such worker", now);
+            }
+            refresh(name);
         }
     }
 

@@ -11,7 +11,7 @@ public final class OutboxHandler {
     private static final long TIMEOUT_MILLIS = 60_000;
 
     /** The end of a hold whose timeout has not started yet; see {@link #startTimeouts}. */
-    private static final long UNTIL_FIRST_EXCHANGE = Roster.NEVER - 1;
+    static final long UNTIL_FIRST_EXCHANGE = Roster.NEVER - 1;
 
     private final EntryColumns workers;
     private final WorkerLifecycle lifecycle;

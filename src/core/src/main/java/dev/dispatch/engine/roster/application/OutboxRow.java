@@ -28,6 +28,12 @@ public record OutboxRow(
         this(id, roster, operation, createdAt, name, worker, null);
     }
 
+    /** Estimates the heap for this row. */
+    public long heapBytes() {
+        return (message == null ? 0 : message.heapBytes())
+                + WorkerRoster.heapBytes(name, worker == null ? new byte[0] : worker.state());
+    }
+
     /** The methods of {@code OnCommit}. The names are stored. */
     public enum Operation {
         ENLIST,

@@ -109,7 +109,7 @@ final class RosterStatistics {
         return (long) WORKER_BYTES + name.length() + state.length;
     }
 
-    private static long heapBytesOfEnded(WorkerSnapshot ended) {
+    static long heapBytesOfEnded(WorkerSnapshot ended) {
         WorkerEntry entry = WorkerEntry.of(ended);
         return DETAIL_BYTES
                 + heapBytes(ended.name(), entry.state())

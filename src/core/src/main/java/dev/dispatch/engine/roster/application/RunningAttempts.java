@@ -85,6 +85,9 @@ final class RunningAttempts {
             endTurn(slot, entry, result, now, mustSave || result.effects() != null);
         }
         messages.commitEffects(result, now);
+        if (entry.crashes() > 0) {
+            home.askForSave(); // or the crash of the next suspect would count for this worker, too
+        }
     }
 
     private void endTurn(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
@@ -98,6 +101,18 @@ final class RunningAttempts {
         }
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
             home.reportGaveUp(new RosterNews.GaveUp(result.name(), entry.failedAttempts() + 1, result.failure()));
+        }
+    }
+
+    /** Ends the attempts that were running when their workers were last saved. */
+    void finishLoad(boolean followsCrash, long now) {
+        for (int slot : workers.running()) {
+            WorkerEntry entry = workers.entry(slot);
+            if (followsCrash && (!entry.isReceiving() || workers.firstMessage(slot) != null)) {
+                crash(slot, entry, now);
+            } else {
+                lifecycle.abandon(slot, entry);
+            }
         }
     }
 

@@ -75,9 +75,18 @@ public final class SaveLog {
      * @param end the number of the present mark
      * @param comparedIn see {@link #isComparedIn}; negative until the store has the mark of the load
      * @param unsaved how many workers and changes of mail the next checkpoint has
+     * @param deferred how many workers have changes that no checkpoint has until they are queued
      */
     public record Summary(
-            long load, Mark stored, long end, long comparedIn, boolean needsSave, int unsaved, int rejected) {
+            long load,
+            Mark stored,
+            long end,
+            long comparedIn,
+            boolean needsSave,
+            int unsaved,
+            int rejected,
+            int deferred,
+            long deferredBytes) {
 
         public boolean isLoaded() {
             return comparedIn != NOT_COMPARED;
@@ -182,15 +191,22 @@ public final class SaveLog {
         return comparedIn >= epoch;
     }
 
-    Summary summary(int workers) {
+    Summary summary(EntryColumns workers) {
         return new Summary(
                 load,
                 stored,
                 mark.number(),
                 comparedIn,
                 needsSave(),
-                unsaved.queued().size() + mail.changes().size() + (isFull() ? workers : 0),
-                unsaved.rejected().size());
+                unsaved.queued().size() + mail.changes().size() + (isFull() ? workers.size() : 0),
+                unsaved.rejected().size(),
+                workers.deferred.cardinality(),
+                workers.deferredBytes());
+    }
+
+    /** The number of the mark with which the store has all queued changes. */
+    long requiredNumber() {
+        return required;
     }
 
     private boolean needsSave() {
@@ -248,6 +264,10 @@ public final class SaveLog {
 
     UnsavedMail mail() {
         return mail;
+    }
+
+    long bytesOfEnded() {
+        return unsaved.bytesOfEnded();
     }
 
     /** Bounds the size of the log during a long outage. {@code workers} is the number of living workers. */
@@ -352,10 +372,10 @@ public final class SaveLog {
     }
 
     /** See {@link WorkerRoster#compare}. */
-    Comparison compare(Mark known, Mark found, long epoch) {
+    Comparison compare(Mark known, Mark found, long epoch, Mailboxes mailboxes) {
         boolean isLoaded = comparedIn != NOT_COMPARED;
         if (checkpoints.contains(found)) {
-            markSaved(found);
+            markSaved(found, mailboxes);
             comparedIn = Math.max(comparedIn, epoch);
             return Comparison.PASSED;
         }
@@ -376,14 +396,14 @@ public final class SaveLog {
         return Comparison.WENT_BACK;
     }
 
-    private void markSaved(Mark saved) {
+    private void markSaved(Mark saved, Mailboxes mailboxes) {
         stored = saved;
         checkpoints.removeIf(checkpoint -> checkpoint.number() <= saved.number());
         Set<String> omitted = mail.omittedFrom(saved.number());
         receipts.entrySet()
                 .removeIf(receipt -> receipt.getValue() <= saved.number()
                         && !omitted.contains(receipt.getKey().name()));
-        mail.removeSaved(saved.number());
+        mail.removeSaved(saved.number(), mailboxes);
         callers.removeSaved(saved.number());
         unsaved.removeSaved(saved.number());
     }

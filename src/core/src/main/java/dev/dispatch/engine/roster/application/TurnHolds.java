@@ -26,4 +26,12 @@ public record TurnHolds(long update, long outbox, long restart) {
     TurnHolds forRestart(long until) {
         return new TurnHolds(update, outbox, until);
     }
+
+    TurnHolds shifted(long millis) {
+        return new TurnHolds(shifted(update, millis), shifted(outbox, millis), shifted(restart, millis));
+    }
+
+    private static long shifted(long until, long millis) {
+        return until == 0 || until == OutboxHandler.UNTIL_FIRST_EXCHANGE ? until : until + millis;
+    }
 }

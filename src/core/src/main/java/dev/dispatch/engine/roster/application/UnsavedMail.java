@@ -2,10 +2,12 @@ package dev.dispatch.engine.roster.application;
 
 import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.MailChange;
+import dev.dispatch.engine.mailbox.Mailboxes;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.mailbox.UnstoredMessages;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@linkplain MailChange changes of mail} that the store lacks. Part of the {@link SaveLog}. Numbers are those of marks. */
 public final class UnsavedMail {
+    /** With more unsaved follow-ups than this, the saves are behind. */
+    private static final long MAX_FOLLOW_UP_BYTES = 1 << 20;
 
     /**
      * The last change of one identity.
@@ -31,6 +35,11 @@ public final class UnsavedMail {
     private Map<Object, Change> changes = new LinkedHashMap<>();
     private final List<Omission> omissions = new ArrayList<>();
 
+    /** The workers with unsaved follow-ups. */
+    private final Set<String> senders = new HashSet<>();
+
+    private long followUpBytes;
+
     UnsavedMail() {}
 
     void addArrival(Envelope envelope, long number, boolean isAwaited) {
@@ -43,12 +52,25 @@ public final class UnsavedMail {
         Change before = changes.get(item.identity());
         if (before == null) {
             changes.put(item.identity(), new Change(item, number, 0, false));
+            count(item);
         } else if (item instanceof RemovedMessage && before.arrival() > lastCheckpoint) {
             changes.remove(item.identity()); // no save has seen this message
             add(new UnstoredMessages(item.name()), number, lastCheckpoint);
         } else {
             changes.put(item.identity(), new Change(item, number, before.arrival(), before.isAwaited()));
         }
+    }
+
+    private void count(MailChange item) {
+        if (item instanceof FollowUp followUp) {
+            senders.add(followUp.name());
+            followUpBytes += followUp.row().heapBytes();
+        }
+    }
+
+    /** Whether a worker has unsaved follow-ups while the saves are behind. Its next turn would only add to them. */
+    boolean isBehindWith(String name) {
+        return followUpBytes > MAX_FOLLOW_UP_BYTES && senders.contains(name);
     }
 
     @Nullable
@@ -93,15 +115,21 @@ public final class UnsavedMail {
         return selected;
     }
 
-    /** Removes the changes that this checkpoint has had. */
-    void removeSaved(long checkpoint) {
+    /** Removes the changes that this checkpoint has had. The bodies of its dead letters leave the heap. */
+    void removeSaved(long checkpoint, Mailboxes mailboxes) {
         Set<String> omitted = omittedFrom(checkpoint);
         omissions.removeIf(omission -> omission.checkpoint() <= checkpoint);
-        if (changes.values()
-                        .removeIf(change -> change.number() <= checkpoint
-                                && !omitted.contains(change.item().name()))
-                && changes.isEmpty()) {
-            changes = new LinkedHashMap<>(); // a map keeps its capacity
+        Collection<Change> all = changes.values();
+        changes = new LinkedHashMap<>(); // a map keeps its capacity
+        senders.clear();
+        followUpBytes = 0;
+        for (Change change : all) {
+            if (change.number() > checkpoint || omitted.contains(change.item().name())) {
+                changes.put(change.item().identity(), change);
+                count(change.item());
+            } else if (change.item() instanceof Envelope saved && saved.isDead()) {
+                mailboxes.dropBody(saved.id());
+            }
         }
     }
 
@@ -115,6 +143,7 @@ public final class UnsavedMail {
 
     void restore(SaveLog.Snapshot snapshot) {
         snapshot.mail().forEach(change -> changes.put(change.item().identity(), change));
+        snapshot.mail().forEach(change -> count(change.item()));
         omissions.addAll(snapshot.omissions());
     }
 }

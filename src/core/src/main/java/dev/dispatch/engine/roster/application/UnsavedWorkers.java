@@ -56,6 +56,15 @@ final class UnsavedWorkers {
         return change == null ? 0 : change.awaited();
     }
 
+    /** The heap for the workers that have ended, and that only this log still keeps. */
+    long bytesOfEnded() {
+        return Stream.concat(queued().stream(), rejected().stream())
+                .map(Change::ended)
+                .filter(Objects::nonNull)
+                .mapToLong(RosterStatistics::heapBytesOfEnded)
+                .sum();
+    }
+
     Collection<Change> queued() {
         return queued.values();
     }

@@ -3,6 +3,7 @@ package dev.dispatch.engine.roster.application;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.SortKeys;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -148,7 +149,16 @@ public record WorkerEntry(
             long since,
             @Nullable String trace,
             @Nullable Envelope message,
-            boolean isRepeat) {}
+            boolean isRepeat) {
+        private static final UUID NONE = new UUID(0, 0);
+        private static final Envelope ANY_MESSAGE = new Envelope(
+                new Message(NONE, "", "", new byte[0], null, 0, null, null), 0, Envelope.Status.WAITING, 0);
+
+        /** An attempt as the store keeps it. {@link WorkerRoster#finishLoad} ends it. */
+        public static Attempt stored(String host, long dueAt, long since, boolean isReceiving) {
+            return new Attempt(0, 0, NONE, host, dueAt, since, null, isReceiving ? ANY_MESSAGE : null, false);
+        }
+    }
 
     /**
      * When a worker is due, and why. Times are in epoch milliseconds.

@@ -147,7 +147,7 @@ final class WorkerLifecycle {
     }
 
     /**
-     * Gives an attempt to the sender of an exchange. The store keeps no attempts, so the mark stays.
+     * Gives an attempt to the sender of an exchange. The mark stays, unless {@link DueTurns} saves the attempt.
      *
      * @param message null for the scheduled turn
      */
@@ -290,11 +290,7 @@ final class WorkerLifecycle {
                 .after(entry.history(), workers.historyDetail());
         CrashSuspicion.countCrash(entry, next, now);
         transition(Event.CRASH, slot, entry, next.build(), workers.nextTurnAt[slot]);
-        if (entry.isSuspect()) {
-            changes.save(slot); // the worker is paused now, which must survive a restart
-        } else {
-            changes.saveLater(slot);
-        }
+        changes.save(slot);
     }
 
     /** Forgets an attempt that will have no result, such as after a graceful stop. The turn is due again. */
@@ -302,7 +298,11 @@ final class WorkerLifecycle {
         EntryBuilder next = new EntryBuilder(entry);
         next.attempt = null;
         transition(Event.ABANDON, slot, entry, next.build(), workers.nextTurnAt[slot]);
-        changes.saveLater(slot);
+        if (changes.recordsAttemptsOf(entry)) {
+            changes.save(slot);
+        } else {
+            changes.saveLater(slot);
+        }
     }
 
     /** Forgets an attempt that its instance cannot run, and holds the turn. The turn keeps its deadline and its id. */

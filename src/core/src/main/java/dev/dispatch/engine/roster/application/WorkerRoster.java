@@ -34,8 +34,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A part that has replicated state must appear in {@link #extras} and {@link #of}, and usually in {@link #mergedWith}.
  */
 public final class WorkerRoster extends Roster {
-    /** The turns of a worker are saved at most once in this period. */
+    /** The turns of a worker are saved at least once in this period. In between, they wait for {@link #queueDeferredChanges}. */
     public static final long SAVE_PERIOD_MILLIS = 30_000;
+
+    /** A smaller step of the wall clock is not worth a scan of the roster; see {@link RosterClock}. */
+    public static final long MIN_CLOCK_STEP_MILLIS = 1_000;
 
     /** The numbers of workers and of their messages, and the estimated heap for one replica of their rosters. */
     public record Count(long workers, long failing, long paused, long gaveUp, MailCount mail, long bytes) {
@@ -83,6 +86,7 @@ public final class WorkerRoster extends Roster {
     private final OutboxHandler outbox;
     private final ExchangeHandler exchanges;
     private final CallHandler calls;
+    private final RosterClock clock;
 
     /** Creates an empty roster without a store. */
     public WorkerRoster() {
@@ -104,7 +108,8 @@ public final class WorkerRoster extends Roster {
         attempts = new RunningAttempts(workers, lifecycle, messages, statistics, home);
         dueTurns = new DueTurns(workers, lifecycle, changes, attempts, messages, statistics);
         outbox = new OutboxHandler(workers, lifecycle, changes);
-        exchanges = new ExchangeHandler(this, attempts, dueTurns, outbox, messages, versions, home);
+        clock = new RosterClock(processedCommands(), workers, lifecycle, messages);
+        exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, messages, versions, home);
         calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, messages, statistics, home);
     }
 
@@ -118,7 +123,27 @@ public final class WorkerRoster extends Roster {
         return new WorkerRoster(new SaveLog(mark, load), new TurnLoopNotifier());
     }
 
+    /**
+     * Must follow the last worker and message of a load.
+     *
+     * @param followsCrash whether the last replicas may have ended in a crash; see {@link CrashSuspicion}
+     */
+    public void finishLoad(boolean followsCrash, long now) {
+        messages.finishLoad(now);
+        attempts.finishLoad(followsCrash, now);
+        changes.recordsUntil = followsCrash && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
+    }
+
     // Calls
+
+    /** Must precede each call, with the clocks of the owner; see {@link RosterClock}. */
+    public void setTime(long wallTime, long clusterTime) {
+        clock.set(wallTime, clusterTime);
+    }
+
+    /** The commands of an application have the time of a wall clock, by which no id may expire. */
+    @Override
+    protected void onCommand(long now) {}
 
     /** Enlists the workers whose names are free, and returns their number. Idempotent for each command id. */
     public int enlist(UUID command, NewWorkers batch, long now) {
@@ -173,7 +198,7 @@ public final class WorkerRoster extends Roster {
         }
         String name = workers.name[slot];
         lifecycle.terminate(slot, entry, now);
-        messages.giveUpAll(name, "The worker was terminated", now);
+        messages.giveUpAll(name, MessageHandler.TERMINATED, now);
     }
 
     // Messages
@@ -234,8 +259,8 @@ public final class WorkerRoster extends Roster {
     }
 
     /** Holds the turn of a worker that was just loaded until its rows of the outbox are applied, because they may terminate it. */
-    public void holdForOutbox(OutboxReceipt row) {
-        outbox.holdAfterLoad(row.name());
+    public void holdForOutbox(String name) {
+        outbox.holdAfterLoad(name);
     }
 
     // The store
@@ -246,7 +271,7 @@ public final class WorkerRoster extends Roster {
     }
 
     public SaveLog.Summary summary() {
-        return saveLog().summary(size());
+        return saveLog().summary(workers);
     }
 
     /** Begins a save. Returns null if the store needs nothing. */
@@ -263,7 +288,7 @@ public final class WorkerRoster extends Roster {
      */
     public SaveLog.Comparison compare(Mark known, Mark found, long epoch) {
         messages.wakeForSaved(found);
-        SaveLog.Comparison comparison = saveLog().compare(known, found, epoch);
+        SaveLog.Comparison comparison = saveLog().compare(known, found, epoch, workers.mailboxes);
         home.announceDeadline(workers.deadlines.earliest());
         return comparison;
     }
@@ -299,6 +324,15 @@ public final class WorkerRoster extends Roster {
         return statistics.count(mailOperations().count(), bookkeepingBytes() + messages.heapBytes());
     }
 
+    public RosterBytes bytes() {
+        long dead = workers.mailboxes.deadLetterBytes();
+        long ended = changes.hasStore() ? saveLog().bytesOfEnded() : 0;
+        return new RosterBytes(
+                statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes(),
+                messages.heapBytes() - dead,
+                dead);
+    }
+
     public RosterOverview overview(long now) {
         return statistics.overview(mailOperations().count(), now);
     }
@@ -332,6 +366,8 @@ public final class WorkerRoster extends Roster {
                 workers.deferred.toLongArray(),
                 changes.snapshot(),
                 versions.isInMinority(),
+                clock.offset(),
+                changes.recordsUntil,
                 traces.names(),
                 traces.contexts(),
                 attempts.orphanNames(),
@@ -355,6 +391,8 @@ public final class WorkerRoster extends Roster {
         roster.workers.restore(extras);
         roster.messages.restore(extras.mail());
         roster.versions.setInMinority(extras.isInMinority());
+        roster.clock.restore(extras);
+        roster.changes.recordsUntil = extras.recordsUntil();
         roster.traces.restore(extras);
         roster.attempts.restore(extras);
         roster.dueTurns.restore(extras);

@@ -21,6 +21,8 @@ public record WorkerRosterSnapshot(
         long[] deferred,
         SaveLog.@Nullable Snapshot saves,
         boolean isInMinority,
+        long clockOffset,
+        long recordsUntil,
         String[] tracedNames,
         String[] traces,
         String[] orphanNames,

@@ -239,6 +239,29 @@ class MailboxTests {
     }
 
     @Test
+    void messageDoesNotWaitForTheClockOfAFormerOwner() {
+        roster.setTime(now + 3_600_000, now);
+        now += 3_600_000;
+        send("a");
+        now -= 3_600_000;
+
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
+    void holdKeepsItsLengthWhenTheClockStepsBack() {
+        long ahead = now + 3_600_000;
+        roster.setTime(ahead, now);
+        roster.messages()
+                .send(new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null), ADA, 10, ahead);
+        roster.update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
+
+        assertThat(exchange(1)).isEmpty();
+        now += 1_000;
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
     void runDuringAMessageMakesTheTurnDue() {
         send("a");
         WorkerEntry running = begin();

@@ -75,7 +75,7 @@ class RosterCountTests {
                 roster.mailOperations()
                         .deadLetters()
                         .findFirst()
-                        .ifPresent(dead -> roster.mailOperations().retry(dead.name(), dead.id(), null, 5, now));
+                        .ifPresent(dead -> roster.mailOperations().retry(dead.message(), null, 5, now));
             case 9 -> {
                 otherSide = roster;
                 roster = WorkerRoster.of(roster.snapshot(), roster.extras());

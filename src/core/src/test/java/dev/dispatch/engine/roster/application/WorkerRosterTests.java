@@ -308,7 +308,7 @@ class WorkerRosterTests {
     void loadedWorkerWaitsForItsLastRowOfTheOutboxHoweverLateTurnsBegin() {
         load();
         enlist("Ada");
-        roster.holdForOutbox(new OutboxReceipt("Ada", 1, 1));
+        roster.holdForOutbox("Ada");
         now += 3_600_000;
 
         assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
