@@ -22,8 +22,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Instances, their database and their clients, on a network of their own. Confined to one thread. */
-final class Cluster implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+class Cluster implements AutoCloseable {
+    /** The longest wait. To see a failure sooner, set the system property {@code patience} to fewer seconds. */
+    static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("patience", 180));
 
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration DUMP = Duration.ofSeconds(2);
@@ -55,10 +56,15 @@ final class Cluster implements AutoCloseable {
         this.java = java;
         this.folder = Files.createDirectories(folder);
         var unused = load.scheduleWithFixedDelay(
-                () -> instances.stream().filter(Instance::isReady).forEach(clients::change),
+                () -> instances.stream().filter(Instance::isReady).forEach(this::change),
                 0,
                 CHANGE_MILLIS,
                 TimeUnit.MILLISECONDS);
+    }
+
+    /** Sends the next change of the steady load, and does not wait. Runs in the thread of the load. */
+    void change(Instance instance) {
+        clients.change(instance);
     }
 
     Network network() {
@@ -197,10 +203,11 @@ final class Cluster implements AutoCloseable {
             Optional<Instance> ended =
                     instances.stream().filter(Instance::hasEnded).findAny();
             if (ended.isPresent() || System.currentTimeMillis() > deadline) {
-                throw new IllegalStateException("%s before %s"
+                throw new IllegalStateException("%s before %s; the logs are in %s"
                         .formatted(
                                 ended.map(instance -> instance + " ended").orElse(PATIENCE.toSeconds() + " s passed"),
-                                what));
+                                what,
+                                folder));
             }
             LockSupport.parkNanos(POLL.toNanos());
         }

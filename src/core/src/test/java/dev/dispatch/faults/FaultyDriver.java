@@ -11,8 +11,12 @@ import java.util.logging.Logger;
 
 /** A JDBC driver that wraps each connection of the real driver in a {@link FaultyConnection}. The pool creates it by its name. */
 public final class FaultyDriver implements Driver {
+    /** The property that delays each login. */
+    static final String LOGIN_MILLIS = "login-millis";
+
     @Override
     public Connection connect(String url, Properties properties) throws SQLException {
+        Run.holdUntil(System.currentTimeMillis() + Long.parseLong(properties.getProperty(LOGIN_MILLIS, "0")));
         return FaultyConnection.of(DriverManager.getConnection(url, properties));
     }
 

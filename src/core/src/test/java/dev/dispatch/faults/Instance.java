@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A process of {@link LedgerApplication}. As in a container, it has a host name of its own and sees no other process. Thread-safe. */
+/** The process of an application with a {@link HarnessPipe}. As in a container, it has a host name of its own and sees no other process. Thread-safe. */
 final class Instance {
     private static final String CONTAINER = "hostname \"$1\"; mount --bind \"$2\" /etc/hosts; shift 2; exec \"$@\"";
     private static final Pattern WARNING = Pattern.compile(" (?:WARN|ERROR) .*\\] d(?:ev)?\\.d\\S+ +: (.*)");
@@ -76,14 +76,23 @@ final class Instance {
             });
         } finally {
             endedAt = Math.min(endedAt, System.currentTimeMillis());
+            unanswered().forEach(this::failAtEnd);
         }
+    }
+
+    private synchronized List<CompletableFuture<Answer>> unanswered() {
+        return List.copyOf(calls.values());
+    }
+
+    private void failAtEnd(CompletableFuture<Answer> call) {
+        call.completeExceptionally(new IllegalStateException(this + " has ended; see " + log));
     }
 
     private synchronized CompletableFuture<Answer> answered(String call) {
         return calls.remove(call);
     }
 
-    /** Sends a call. It fails if the instance refuses it, or does not answer in time. */
+    /** Sends a call. It fails if the instance refuses it, ends, or does not answer in time. */
     CompletableFuture<Answer> send(String call) {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         long id;
@@ -92,6 +101,9 @@ final class Instance {
             calls.put("" + id, answer);
         }
         input.println(id + " " + call);
+        if (hasEnded()) {
+            failAtEnd(answer);
+        }
         return answer.orTimeout(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -101,6 +113,13 @@ final class Instance {
 
     String ask(String call) {
         return send(call).join().text();
+    }
+
+    /** Whether a call succeeds, and has this answer. */
+    boolean answers(String call, String text) {
+        return send(call)
+                .handle((answer, failure) -> failure == null && answer.text().equals(text))
+                .join();
     }
 
     /** The addresses of the members that may hold workers, the oldest first. A new member may not until it is admitted. */
@@ -144,7 +163,11 @@ final class Instance {
     }
 
     boolean hasRejoined() throws IOException {
-        return Files.readString(log).contains(" rejoined the cluster");
+        return hasLogged(" rejoined the cluster");
+    }
+
+    boolean hasLogged(String text) throws IOException {
+        return Files.readString(log).contains(text);
     }
 
     /** Sends SIGKILL. */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Builds the command that starts a {@link LedgerApplication} with little processor time. */
+/** Builds the command that starts an application with little processor time. */
 final class InstanceCommand {
     /** The jars of a small application. Each further one would slow its start. */
     private static final Pattern NEEDED =
@@ -19,12 +19,28 @@ final class InstanceCommand {
                     + "|jackson-\\w+|logback-\\w+|(jul-to-)?slf4j(-api)?|commons-logging|micrometer-(commons|observation)"
                     + "|jspecify|hazelcast|HikariCP|postgresql|mysql-connector-j)-[\\d.]+jar");
 
+    /** The further jars of an {@link AccountApplication}. */
+    private static final Pattern WEB_AND_MARIADB =
+            Pattern.compile("(spring-(web|webmvc|boot-(webmvc|servlet|tomcat|web-server|http-converter|jackson))"
+                    + "|tomcat-embed-core|jakarta.annotation-api|mariadb-java-client)-[\\d.]+jar");
+
     private static final String MAIN = LedgerApplication.class.getName();
 
     private InstanceCommand() {}
 
     static List<String> plain() {
         return jvm(Stream.concat(jars(), ownClasses()), MAIN);
+    }
+
+    /** Starts an {@link AccountApplication}, which ends when its heap is full. */
+    static List<String> accounts(int heapMegabytes) {
+        Stream<String> further =
+                classPath().filter(entry -> WEB_AND_MARIADB.matcher(name(entry)).matches());
+        return jvm(
+                Stream.concat(Stream.concat(jars(), further), ownClasses()),
+                "-Xmx" + heapMegabytes + "m",
+                "-XX:+ExitOnOutOfMemoryError",
+                AccountApplication.class.getName());
     }
 
     /** Archives the classes that an instance loads (class data sharing). That needs a training run, so it pays only for many starts. */

@@ -1,9 +1,8 @@
 package dev.dispatch.faults;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.dispatch.faults.HarnessPipe.report;
 import static java.util.stream.Collectors.joining;
 
-import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.internal.partition.IPartition;
@@ -15,11 +14,6 @@ import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.io.BufferedReader;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
@@ -27,10 +21,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,19 +30,13 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.ResolvableType;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.json.JsonMapper;
 
-/**
- * The application that suffers the faults, in a process of its own. It takes calls from its standard input, and reports answers and turns
- * to its standard output. No fault cuts these pipes, and a line survives a kill. {@link Instance} is the other end.
- */
+/** The application that suffers the faults, in a process of its own. It reports its turns through the {@link HarnessPipe}. */
 @EnableAutoConfiguration
 class LedgerApplication {
     /** These workers take two turns a second. All others are idle. */
@@ -68,9 +53,6 @@ class LedgerApplication {
     /** For the calls that are not under test. They can time out on a busy machine. */
     private static final Retry RETRY = new Retry(Cluster.PATIENCE, List.of(WorkersUnavailableException.class));
 
-    private static final PrintStream REPORTS = new PrintStream(new FileOutputStream(FileDescriptor.out), true, UTF_8);
-
-    private final CompletableFuture<ApplicationContext> ready = new CompletableFuture<>();
     private final Queue<Connection> borrowed = new ConcurrentLinkedQueue<>();
 
     /** Each update adds an entry. */
@@ -91,28 +73,8 @@ class LedgerApplication {
         }
     }
 
-    @SuppressWarnings("SystemOut") // the log must stay out of the reports
     public static void main(String[] arguments) {
-        System.setOut(System.err);
-        LedgerApplication application = new LedgerApplication();
-        new Thread(application::serve, "calls").start();
-        try {
-            application.ready.complete(new SpringApplicationBuilder(LedgerApplication.class)
-                    .properties(
-                            "spring.config.name=none",
-                            "spring.main.banner-mode=off",
-                            "dispatch.store.type=application",
-                            "dispatch.cluster.discovery=database")
-                    .run(arguments));
-            report("ready", "");
-        } catch (RuntimeException e) {
-            report("failed", "" + NestedExceptionUtils.getMostSpecificCause(e).getMessage());
-            System.exit(1);
-        }
-    }
-
-    private static void report(String event, String details) {
-        REPORTS.print(System.currentTimeMillis() + " " + event + " " + details.replace('\n', ' ') + "\n");
+        HarnessPipe.run(LedgerApplication.class, new LedgerApplication()::answer, arguments);
     }
 
     @Bean
@@ -158,32 +120,11 @@ class LedgerApplication {
                 ledgers.enlist(LEDGERS.stream().collect(Collectors.toMap(name -> name, name -> Ledger.empty(false)))));
     }
 
-    /** Answers each call in a thread of its own, and ends the process with the harness. */
-    private void serve() {
-        ExecutorService threads = Executors.newCachedThreadPool();
-        new BufferedReader(new InputStreamReader(System.in, UTF_8))
-                .lines()
-                .forEach(line -> threads.execute(() -> {
-                    List<String> words = List.of(line.split(" "));
-                    try {
-                        report(
-                                "answer",
-                                words.get(0) + " "
-                                        + answer(ready.join(), words.get(1), words.subList(2, words.size())));
-                    } catch (RuntimeException | SQLException e) {
-                        report("refusal", words.get(0) + " " + e);
-                    }
-                }));
-        Runtime.getRuntime().halt(1);
-    }
-
     private Object answer(ApplicationContext context, String call, List<String> arguments) throws SQLException {
         Workers<Ledger> ledgers = context.<Workers<Ledger>>getBeanProvider(
                         ResolvableType.forClassWithGenerics(Workers.class, Ledger.class))
                 .getObject();
         HikariDataSource pool = context.getBean(HikariDataSource.class);
-        HazelcastInstance member =
-                Hazelcast.getAllHazelcastInstances().iterator().next();
         return switch (call) {
             case "enlist" -> ledgers.enlist(arguments.get(0), Ledger.empty(true));
             case "terminate" -> ledgers.terminate(arguments.get(0));
@@ -208,17 +149,7 @@ class LedgerApplication {
                                         (row, index) -> facts(
                                                 row.getString(1),
                                                 JsonMapper.shared().readValue(row.getString(2), Ledger.class))));
-            case "health" ->
-                context.getBean("dispatchHealthIndicator", HealthIndicator.class)
-                        .health()
-                        .getDetails();
-            case "members" ->
-                member.getCluster().getMembers().stream()
-                        .filter(each -> !each.isLiteMember())
-                        .map(each -> each.getAddress().getHost())
-                        .collect(joining(" "));
-            case "safe" -> member.getPartitionService().isClusterSafe();
-            case "replicas" -> replicas(member, arguments.get(0));
+            case "replicas" -> replicas(HarnessPipe.member(), arguments.get(0));
             case "inject" -> FaultyConnection.inject(FaultyConnection.Fault.valueOf(arguments.get(0)));
             case "resume" -> FaultyConnection.resume();
             case "stall-turn" -> STALL.catchNext();

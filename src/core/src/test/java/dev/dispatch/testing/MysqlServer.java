@@ -2,6 +2,7 @@ package dev.dispatch.testing;
 
 import static dev.dispatch.testing.PostgresqlServer.PASSWORD;
 import static dev.dispatch.testing.PostgresqlServer.USER;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 import static org.awaitility.Awaitility.await;
@@ -30,18 +31,21 @@ public final class MysqlServer implements DatabaseServer {
     private static final Map<Path, MysqlServer> SHARED = new ConcurrentHashMap<>();
     private static final AtomicInteger DATABASES = new AtomicInteger();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final List<String> NO_BINARY_LOG = List.of("--skip-log-bin");
 
     private final Path program;
     private final Path folder = Files.createTempDirectory("mysql");
     private final int port;
     private final List<String> launcher;
+    private final List<String> binaryLog;
     private Process process;
 
     private MysqlServer(Path program) throws IOException {
-        this(program, List.of(), FreePorts.first());
+        this(program, List.of(), FreePorts.first(), NO_BINARY_LOG);
     }
 
-    private MysqlServer(Path program, List<String> launcher, int port) throws IOException {
+    private MysqlServer(Path program, List<String> launcher, int port, List<String> binaryLog) throws IOException {
+        this.binaryLog = binaryLog;
         this.program = program;
         this.launcher = launcher;
         this.port = port;
@@ -76,7 +80,29 @@ public final class MysqlServer implements DatabaseServer {
      * @param launcher the words that run a command in that namespace
      */
     public static MysqlServer in(List<String> launcher) throws IOException {
-        return new MysqlServer(MYSQL, launcher, 3306);
+        return new MysqlServer(MYSQL, launcher, 3306, NO_BINARY_LOG);
+    }
+
+    /** Like {@link #in}, but starts a MariaDB that can replicate. Each server needs its own id. */
+    public static MysqlServer mariadbIn(List<String> launcher, int id) throws IOException {
+        assumeTrue(Files.exists(MARIADB), "needs Debian's packages mariadb-server-core and mariadb-client-core");
+        return new MysqlServer(
+                MARIADB, launcher, 3306, List.of("--log-bin=binlog", "--binlog-format=ROW", "--server-id=" + id));
+    }
+
+    /** Runs statements as the administrator of a MariaDB, also in another network namespace. Returns a line for each row. */
+    public List<String> query(String sql) {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "mariadb",
+                        "--no-defaults",
+                        "--socket=" + folder.resolve("socket"),
+                        "--skip-column-names",
+                        "--execute=" + sql)
+                .redirectErrorStream(true);
+        Process client = ThrowingSupplier.of(builder::start).get();
+        List<String> lines = client.inputReader(UTF_8).lines().toList();
+        assertThat(client.onExit().join().exitValue()).as("%s", lines).isZero();
+        return lines;
     }
 
     private static MysqlServer shared(Path program, String need) {
@@ -109,8 +135,8 @@ public final class MysqlServer implements DatabaseServer {
                 "--socket=" + folder.resolve("socket"),
                 "--init-file=" + folder.resolve("init.sql"),
                 "--skip-name-resolve",
-                "--skip-log-bin",
                 "--performance-schema=OFF"));
+        options.addAll(binaryLog);
         if (isMysql()) {
             options.addAll(List.of("--mysqlx=OFF", "--tls-version="));
         }
