@@ -26,6 +26,8 @@ import org.springframework.web.client.RestClient;
 /** The released starter and today's never act beside each other, whichever starts first. */
 @Nightly
 class MixedVersionsIT {
+    private static final String LATEST_RELEASE = "5596eab3";
+    private static final String OTHER_PROTOCOL = "The protocol of this version is";
     private static final String WAITS = "This instance takes no turns and no changes";
     private static final String ACTS = "This instance takes turns and changes";
     private static final String MEETS = "--dispatch.cluster.discovery=database";
@@ -70,6 +72,32 @@ class MixedVersionsIT {
             sql.execute("DROP TABLE dispatch_history");
             assertThat(start(released, secondPorts, MEETS).awaitExit(1)).contains("stop all");
 
+            assertWaitsFor(first, released);
+        }
+    }
+
+    /** That release has today's tables, so a start that misses the other version joins it later, at its stored address. */
+    @Test
+    void todaysVersionIsRefusedBesideTheLatestRelease() throws Exception {
+        try (Program first = start(Builds.starter(LATEST_RELEASE, folder), firstPorts)) {
+            first.awaitOutput(LedgerApplication.READY);
+            Map<String, Object> list = sql.queryForMap(LIST);
+
+            assertThat(start(Host.JAR, secondPorts, MEETS).awaitExit(1)).contains(OTHER_PROTOCOL);
+            try (Program second = start(Host.JAR, secondPorts)) {
+                second.awaitOutput(OTHER_PROTOCOL);
+            }
+
+            book(firstPorts, "beside");
+            assertThat(sql.queryForMap(LIST)).isEqualTo(list);
+        }
+    }
+
+    @Test
+    void latestReleaseWaitsForTodaysVersion() throws Exception {
+        Path released = Builds.starter(LATEST_RELEASE, folder);
+        try (Program first = start(Host.JAR, firstPorts)) {
+            first.awaitOutput(LedgerApplication.READY);
             assertWaitsFor(first, released);
         }
     }

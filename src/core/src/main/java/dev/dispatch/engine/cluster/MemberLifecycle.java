@@ -1,5 +1,6 @@
 package dev.dispatch.engine.cluster;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastException;
@@ -7,6 +8,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.engine.cluster.member.CompactType;
 import dev.dispatch.engine.cluster.member.LifecyclePhase;
+import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberNetwork;
 import dev.dispatch.engine.cluster.member.MemberReset;
 import dev.dispatch.engine.cluster.member.ProcessShutdown;
@@ -184,8 +186,14 @@ class MemberLifecycle implements SmartLifecycle, MembershipListener, Application
             drain.wake();
             listeners.execute(self::announceAgain);
         }
-        // With a member list, the promotion renews the claim
-        if (!hasMemberList || self.state() == Instance.State.DRAINING || self.state() == Instance.State.DRAINED) {
+        Member local = hazelcast.getCluster().getLocalMember();
+        boolean isForeign = !MemberConfig.haveSameProtocol(
+                local, hazelcast.getCluster().getMembers().iterator().next());
+        // With a member list, the promotion renews the claim. Among members of another protocol, no promotion comes
+        if (!hasMemberList
+                || isForeign
+                || self.state() == Instance.State.DRAINING
+                || self.state() == Instance.State.DRAINED) {
             listeners.execute(() -> rejoin(self));
         }
     }

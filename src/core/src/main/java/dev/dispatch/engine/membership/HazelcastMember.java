@@ -101,7 +101,11 @@ final class HazelcastMember implements LocalMember {
             return last.peers();
         }
         Map<UUID, Peer> peers = new LinkedHashMap<>();
-        members.forEach(member -> peers.put(member.getUuid(), new Peer(process(member), !member.isLiteMember())));
+        // A version with another protocol can join by a stored address. It must never be listed, because it would get
+        // rosters
+        members.stream()
+                .filter(member -> MemberConfig.haveSameProtocol(member, cluster.getLocalMember()))
+                .forEach(member -> peers.put(member.getUuid(), new Peer(process(member), !member.isLiteMember())));
         View next = new View(members, peers.equals(last.peers()) ? last.peers() : peers);
         view = next;
         return next.peers();

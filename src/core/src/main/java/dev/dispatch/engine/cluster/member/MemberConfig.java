@@ -1,5 +1,6 @@
 package dev.dispatch.engine.cluster.member;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JavaSerializationFilterConfig;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -8,6 +9,7 @@ import dev.dispatch.engine.settings.StoreLocation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -161,5 +163,10 @@ public final class MemberConfig {
                         "java.util.concurrent.RejectedExecutionException",
                         "java.util.concurrent.TimeoutException");
         return filter;
+    }
+
+    /** Whether two members can work in one cluster. */
+    public static boolean haveSameProtocol(Member one, Member other) {
+        return Objects.equals(one.getAttribute(PROTOCOL_VERSION), other.getAttribute(PROTOCOL_VERSION));
     }
 }
