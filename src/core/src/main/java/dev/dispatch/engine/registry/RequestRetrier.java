@@ -50,11 +50,13 @@ record RequestRetrier(Rosters rosters, Instances instances, LongSupplier nanoTim
                 pause(start, rosters.whyMissing);
             } catch (ExecutionException e) {
                 requireRetriable(e);
+                if (left == 0) {
+                    throw timedOut(e);
+                }
                 parkNanos.accept(RETRY_DELAY.toNanos());
             } catch (TimeoutException e) {
                 if (left <= ATTEMPT_TIMEOUT.toNanos()) {
-                    throw new WorkersUnavailableException(
-                            "The cluster did not answer in time; the request may or may not have been executed", e);
+                    throw timedOut(e);
                 }
                 // a slow answer to an earlier attempt is as good
                 answer = answer.applyToEither(call.get(), Function.identity());
@@ -65,6 +67,11 @@ record RequestRetrier(Rosters rosters, Instances instances, LongSupplier nanoTim
             }
             answer = call.get();
         }
+    }
+
+    private static WorkersUnavailableException timedOut(Exception cause) {
+        return new WorkersUnavailableException(
+                "The cluster did not answer in time; the request may or may not have been executed", cause);
     }
 
     /** Waits before a retry. Throws an exception with the message {@code timedOut} if no time is left for one. */

@@ -2,9 +2,13 @@ package dev.dispatch.engine.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import com.hazelcast.core.IndeterminateOperationStateException;
 import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.registry.protocol.Committer;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +119,17 @@ class DurableCallClientTests {
         at(100, () -> save(new RejectedWorker("Ada", "too long")));
 
         assertFails("prefer-stored", "The store rejects Ada (too long); the change is made, but only in memory");
+    }
+
+    @Test
+    void queryThatFailsAtOnceAgainAndAgainTimesOut() {
+        doReturn(CompletableFuture.failedFuture(new IndeterminateOperationStateException("Gone")))
+                .when(cluster.rosters)
+                .submit(anyInt(), any());
+
+        assertThatThrownBy(() -> client("memory").lookUp("Ada"))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageContaining("did not answer in time");
     }
 
     @ParameterizedTest
