@@ -246,8 +246,14 @@ public final class CommitLoop extends StoreLoop implements Committer {
             status.succeeded();
         }
         recordProgress();
-        long untilHousekeeping = housekeeping.runIfDue(owned::loaded);
+        long untilHousekeeping = housekeeping.runIfDue(this::loadedUnlessLoading);
         return commit.hasBacklog() ? 0 : Math.min(untilHousekeeping, nextReview.remainingMillis());
+    }
+
+    /** Empty during a load, because a cleanup would pass the missing rosters by. */
+    private Set<RosterId> loadedUnlessLoading() {
+        Set<RosterId> loaded = owned.loaded();
+        return loaded.containsAll(owned.ids()) || heapShortage() != null ? loaded : Set.of();
     }
 
     /** The step of an instance that may not act. It saves nothing, but maintains the tables, because one of them holds the member list. */
