@@ -92,7 +92,7 @@ class MailStoreTests {
                 rosters,
                 1,
                 filled -> filled.values().forEach(roster -> {
-                    roster.finishLoad(false, 1);
+                    roster.finishLoad(false, 10);
                     loaded.addAll(roster.mailOperations().mailbox("Ada"));
                     roster.mailOperations().deadLetters().forEach(loaded::add);
                 }));

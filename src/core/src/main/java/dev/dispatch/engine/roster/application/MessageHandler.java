@@ -436,8 +436,14 @@ public final class MessageHandler {
 
     void finishLoad(long now) {
         for (String name : List.copyOf(mailboxes.names())) {
-            if (workers.find(name) == NameIndex.ABSENT) {
+            int slot = workers.find(name);
+            if (slot == NameIndex.ABSENT) {
                 giveUpAll(name, "The store has no such worker", now);
+            } else {
+                // A version in the future shows how far the clock was ahead that has scheduled a retry
+                long ahead = Math.max(0, workers.entry(slot).version() - now);
+                mailboxes.reschedule(
+                        name, each -> each.dueAt() <= now ? each.dueAt() : Math.max(now, each.dueAt() - ahead));
             }
             refresh(name);
         }

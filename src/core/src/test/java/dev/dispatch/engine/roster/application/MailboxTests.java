@@ -3,6 +3,7 @@ package dev.dispatch.engine.roster.application;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.dispatch.engine.mailbox.Envelope;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.mailbox.UsedKey;
@@ -245,6 +246,22 @@ class MailboxTests {
         send("a");
         now -= 3_600_000;
 
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
+    void storedRetryDoesNotWaitForTheClockOfAFormerOwner() {
+        long ahead = now + 3_600_000;
+        Message message = new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null);
+        roster.restore(
+                new WorkerSnapshot("Ada", new WorkerEntry(new byte[0], NEVER, ahead), 1, 0, Roster.NEVER, 0, null));
+        roster.messages()
+                .restore(new Envelope(message, 1, Envelope.Status.WAITING, ahead).failed("No", ahead + 500, ahead));
+
+        roster.finishLoad(false, now);
+
+        assertThat(exchange(1)).isEmpty();
+        now += 500;
         assertThat(exchange(1)).hasSize(1);
     }
 
