@@ -29,7 +29,7 @@
         <micrometer.version>1.18.0</micrometer.version>
         <postgresql.version>42.7.14</postgresql.version>
         <spring.version>7.1.0</spring.version>
-        <spring-boot.version>4.2.0</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <hazelcast.version>5.7.0</hazelcast.version>
         <jspecify.version>1.0.1</jspecify.version>
         <junit.version>6.1.3</junit.version>
