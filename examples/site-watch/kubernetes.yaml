@@ -22,7 +22,7 @@ spec:
       labels: *labels
     spec:
       # For requests, then turns, the last save, and the move of the workers
-      terminationGracePeriodSeconds: 130
+      terminationGracePeriodSeconds: 135
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true

@@ -6,6 +6,7 @@ import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.MicrometerMeters;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.member.InstanceDirectory;
+import dev.dispatch.engine.cluster.member.MemberConfig;
 import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
 import dev.dispatch.engine.membership.MembershipService;
 import dev.dispatch.engine.membership.Overview;
@@ -66,6 +67,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
     private final TestEnvironment test;
     private final StoreType storeType;
     private final DispatchProperties properties;
+    private final boolean isCallerOnly;
 
     /** Resolved only at the start, because the registry of meters may depend on beans that inject {@code Workers}. */
     private final Supplier<Meters> meters;
@@ -85,6 +87,8 @@ final class EngineContext extends AnnotationConfigApplicationContext {
         new TestIsolation(test).apply(this);
         properties =
                 bind(getEnvironment(), "dispatch", DispatchProperties.class).get();
+        isCallerOnly =
+                bind(getEnvironment(), "dispatch.caller-only", Boolean.class).orElse(false);
         boolean hasMicrometer = ClassUtils.isPresent(
                 "io.micrometer.core.instrument.MeterRegistry", getClass().getClassLoader());
         meters = SingletonSupplier.of(() -> hasMicrometer ? MicrometerMeters.of(application) : Meters.NONE);
@@ -112,6 +116,7 @@ final class EngineContext extends AnnotationConfigApplicationContext {
         registerBean(MemberConfigCustomizer.class, () -> config -> {
             MemberKinds.publish(config, kinds, jobs);
             config.getMemberAttributeConfig()
+                    .setAttribute(MemberConfig.CALLER_ONLY, String.valueOf(isCallerOnly))
                     .setAttribute("dispatch.store.type=application", String.valueOf(usesApplicationDatabase()));
         });
         membership.ifPresent(service -> registerBean(MembershipService.class, () -> service));
@@ -138,6 +143,10 @@ final class EngineContext extends AnnotationConfigApplicationContext {
 
     TestEnvironment test() {
         return test;
+    }
+
+    boolean isCallerOnly() {
+        return isCallerOnly;
     }
 
     boolean usesApplicationDatabase() {

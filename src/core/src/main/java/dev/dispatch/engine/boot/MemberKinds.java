@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,17 +34,16 @@ record MemberKinds(Cluster cluster) {
     }
 
     Map<UUID, List<String>> jobsByMember() {
-        return cluster.getMembers().stream()
-                .collect(Collectors.toMap(Member::getUuid, member -> names(member, MemberConfig.JOBS)));
+        return takingTurns().collect(Collectors.toMap(Member::getUuid, member -> names(member, MemberConfig.JOBS)));
     }
 
     private static List<String> names(Member member, String attribute) {
         return member.getAttributes().getOrDefault(attribute, "").lines().toList();
     }
 
-    /** The processes of the instances that have a kind, the youngest last. */
+    /** The processes of the instances that run a kind, the youngest last. */
     List<UUID> processesWith(String kind) {
-        return cluster.getMembers().stream()
+        return takingTurns()
                 .filter(member -> of(member).contains(kind))
                 .map(member -> UUID.fromString(member.getAttribute(MemberConfig.PROCESS)))
                 .toList();
@@ -61,6 +61,9 @@ record MemberKinds(Cluster cluster) {
     }
 
     private void warnOfKindsMissingAt(Member other) {
+        if (MemberConfig.isCallerOnly(other)) {
+            return;
+        }
         of(cluster.getLocalMember()).stream()
                 .filter(kind -> !of(other).contains(kind))
                 .forEach(kind -> log.warn(
@@ -75,5 +78,9 @@ record MemberKinds(Cluster cluster) {
                     other.getAddress(),
                     String.join(", ", jobs));
         }
+    }
+
+    private Stream<Member> takingTurns() {
+        return cluster.getMembers().stream().filter(member -> !MemberConfig.isCallerOnly(member));
     }
 }

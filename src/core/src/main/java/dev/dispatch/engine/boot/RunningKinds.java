@@ -9,6 +9,8 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.TaskFailures;
 import dev.dispatch.engine.cluster.transport.Transport;
 import dev.dispatch.engine.mailbox.StoredKeys;
+import dev.dispatch.engine.pool.ApplicationPool;
+import dev.dispatch.engine.pool.CallerLimit;
 import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.HeapBudget;
@@ -73,6 +75,7 @@ final class RunningKinds {
     private final Optional<WorkerStore> store;
     private final KindClient.Context calls;
     private final WorkerEvents events;
+    private final List<PoolGate> gates;
 
     /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
     private final ScheduledExecutorService forwarding = new ScheduledThreadPoolExecutor(
@@ -92,7 +95,7 @@ final class RunningKinds {
     private volatile Optional<ForeignKinds> foreign = Optional.empty();
 
     /** Starts nothing yet. {@code engine} has the beans of {@link EngineConfiguration}. */
-    RunningKinds(BeanFactory engine, Optional<WorkerStore> store, InstantSource clock) {
+    RunningKinds(BeanFactory engine, Optional<WorkerStore> store, List<ApplicationPool> pools, InstantSource clock) {
         this.member = engine.getBean(HazelcastInstance.class);
         this.instances = engine.getBean(Instances.class);
         this.properties = engine.getBean(DispatchProperties.class);
@@ -100,6 +103,7 @@ final class RunningKinds {
         this.clusterClock = engine.getBean("clusterClock", InstantSource.class);
         this.clock = clock;
         this.store = store;
+        this.gates = pools.stream().map(pool -> new PoolGate(pool, clock)).toList();
         member.getUserContext().put(OwnerClocks.KEY, new OwnerClocks(clock, clusterClock));
         this.events = engine.getBean(WorkerEvents.class);
         HeapSurvey survey = new HeapSurvey(
@@ -110,7 +114,8 @@ final class RunningKinds {
                 store,
                 new HeapBudget(survey::measure, System::nanoTime),
                 Acknowledgments.register(member, instances.process()),
-                followUps);
+                followUps,
+                new CallerLimit(pools));
     }
 
     private FollowUpDelivery.@Nullable Kind findForFollowUps(String kind) {
@@ -127,11 +132,11 @@ final class RunningKinds {
     }
 
     /**
-     * Accepts calls for these kinds, and loads and saves their rosters. Takes no turns yet.
+     * Accepts calls for these kinds, and loads and saves their rosters. Takes no scheduled turns yet.
      *
      * @throws StartRefusedException if the settings or the stored states of a kind do not fit this instance
      */
-    void start(Collection<KindClient<?>> kinds, List<PoolGate> pools) {
+    void start(Collection<KindClient<?>> kinds) {
         new MemberKinds(member.getCluster()).warnOfMissingKinds();
         for (KindClient<?> kind : kinds) {
             NamingStrategyCheck.run(
@@ -147,7 +152,9 @@ final class RunningKinds {
 
         StoreRegistrations stored = new StoreRegistrations();
         for (KindClient<?> kind : kinds) {
-            own.add(startKind(kind, pools));
+            Running running = startKind(kind, gates);
+            running.turns().answerCallsOnly();
+            own.add(running);
             stored.put(Description.of(kind.kind()), rosters(kind.kind().name()), kind);
         }
         store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.commitLoop()::requestReview)));

@@ -77,6 +77,8 @@ final class StartupBarrier {
         while ((instances.self().state() == Instance.State.JOINING
                         || opened.status().isProgressing(System.nanoTime()))
                 && System.nanoTime() - start < LOAD_TIMEOUT.toNanos()
+                && (instances.self().state() != Instance.State.DRAINED
+                        || instances.gate().hasEnoughInstances())
                 && !kinds.wereLoaded()) {
             kinds.onHeapShortage(drain::allowPromotion); // the others need the heap of this instance
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));

@@ -30,6 +30,8 @@ record TestIsolation(TestEnvironment test) {
             return;
         }
         Map<String, Object> settings = new HashMap<>(Map.of(
+                "dispatch.caller-only",
+                false,
                 "dispatch.bind-address",
                 "127.0.0.1",
                 "dispatch.cluster.tls",

@@ -37,8 +37,24 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    /** Returns when all turns have ended, or their time is up. */
-    void run(Environment settings) {
+    /**
+     * Waits until all turns have ended, or their time is up. If they have ended, the instance answers calls until {@link #endCalls}.
+     */
+    void endTurns(Environment settings) {
+        if (awaitTurns(settings)) {
+            kinds.forEach(TurnLoopLifecycle::answerCallsOnly);
+        }
+    }
+
+    /** Ends the messages that have begun since {@link #endTurns}. Spring has waited for their callers, so they get little time. */
+    void endCalls() {
+        kinds.forEach(TurnLoopLifecycle::endTurns);
+        if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, gate::isOpen)) {
+            kinds.forEach(TurnLoopLifecycle::interruptTurns);
+        }
+    }
+
+    private boolean awaitTurns(Environment settings) {
         kinds.forEach(TurnLoopLifecycle::beginStop);
         awaitHandover();
         kinds.forEach(TurnLoopLifecycle::endTurns);
@@ -46,7 +62,7 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
                 .orElse(DEFAULT_TIMEOUT);
         // With too few instances, rosters accept no results, so the turns would be repeated anyway
         if (handover.drainWhile(() -> await(this::haveTurnsEnded, timeout, gate::hasEnoughInstances))) {
-            return;
+            return true;
         }
         log.warn(
                 "Interrupting any turns that still run; {} gives them up to {} s",
@@ -55,7 +71,9 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
         kinds.forEach(TurnLoopLifecycle::interruptTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, () -> true)) {
             log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
+            return false;
         }
+        return true;
     }
 
     private void awaitHandover() {

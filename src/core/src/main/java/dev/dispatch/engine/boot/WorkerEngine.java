@@ -13,7 +13,6 @@ import dev.dispatch.engine.cluster.member.ProcessShutdown;
 import dev.dispatch.engine.membership.MembershipService;
 import dev.dispatch.engine.membership.Overview;
 import dev.dispatch.engine.pool.ApplicationPool;
-import dev.dispatch.engine.pool.PoolGate;
 import dev.dispatch.engine.recurring.JobReconciler;
 import dev.dispatch.engine.save.StoreStatus;
 import dev.dispatch.engine.settings.DispatchProperties;
@@ -39,6 +38,7 @@ import org.springframework.boot.availability.ReadinessState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.Ordered;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 
 /**
@@ -52,8 +52,8 @@ final class WorkerEngine
                 Ordered,
                 ApplicationListener<AvailabilityChangeEvent<ReadinessState>> {
 
-    /** Starts before the web server and stops after it, so requests can always use workers. */
-    private static final int PHASE = DEFAULT_PHASE - 4_096;
+    /** Starts before Spring's executors, schedulers, listeners and web server, and stops after them, so all of them can make calls. */
+    private static final int PHASE = ExecutorConfigurationSupport.DEFAULT_PHASE - 4_096;
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -72,6 +72,7 @@ final class WorkerEngine
     private volatile Optional<Joined> joined = Optional.empty();
 
     private volatile boolean isRunning;
+    private volatile boolean mayTakeTurns;
 
     /** Starts nothing yet. */
     WorkerEngine(ConfigurableListableBeanFactory application, EngineContext context) {
@@ -89,6 +90,10 @@ final class WorkerEngine
 
     @Override
     public void start() {
+        if (context.isClosed()) {
+            throw new StartRefusedException(
+                    "Dispatch cannot start again after a stop of its application context; start a new process. Checkpoint and restore is not supported");
+        }
         try {
             // First, because the member finds the others in the store
             openStore(); // on this thread, because it can create beans of the application
@@ -114,8 +119,9 @@ final class WorkerEngine
         }
         isRunning = true;
         awaitAdmission();
-        jobs().ifPresent(this::reconcileJobs);
-        startTurnsWhenReady();
+        if (!context.isCallerOnly()) {
+            jobs().ifPresent(this::reconcileJobs);
+        }
     }
 
     @Override
@@ -125,7 +131,11 @@ final class WorkerEngine
 
     private void stopParts() {
         isRunning = false;
-        endTurns(); // after the rosters have moved, if other instances stay
+        joined.orElseThrow().turns().stop();
+        turnShutdown().endCalls();
+        if (context.isCallerOnly()) {
+            skipLastSave();
+        }
         context.getBean(Handover.class).prepareLastSave();
         runningKinds().stop();
         context.close(); // migrates any remaining rosters, and shuts the member down
@@ -156,11 +166,10 @@ final class WorkerEngine
     }
 
     private void startKinds() {
-        List<PoolGate> pools = ApplicationPool.findAll(application).stream()
-                .map(pool -> new PoolGate(pool, clock))
-                .toList();
-        runningKinds = Optional.of(new RunningKinds(context, store, clock));
-        runningKinds().start(kinds.values(), pools);
+        // Without turns, the application has its pools to itself
+        List<ApplicationPool> pools = context.isCallerOnly() ? List.of() : ApplicationPool.findAll(application);
+        runningKinds = Optional.of(new RunningKinds(context, store, pools, clock));
+        runningKinds().start(kinds.values());
         logStart();
     }
 
@@ -222,7 +231,11 @@ final class WorkerEngine
         joined.orElseThrow().turns().repeat(reconciler, JobReconciler.TICK);
     }
 
-    private void startTurnsWhenReady() {
+    void startTurnsWhenReady() {
+        if (context.isCallerOnly()) {
+            return;
+        }
+        mayTakeTurns = true;
         TurnStarter turns = joined.orElseThrow().turns();
         // Only a SpringApplication announces that it is ready
         if (application.containsBean("springApplicationArguments")) {
@@ -240,22 +253,31 @@ final class WorkerEngine
 
     @Override
     public void onApplicationEvent(AvailabilityChangeEvent<ReadinessState> event) {
-        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+        if (event.getState() == ReadinessState.ACCEPTING_TRAFFIC && mayTakeTurns) {
             joined.ifPresent(parts -> parts.turns().startNow());
         }
     }
 
-    private void endTurns() {
-        joined.orElseThrow().turns().stop();
-        new TurnShutdown(
-                        runningKinds().turnRunners().values(),
-                        context.getBean(Handover.class),
-                        instances().gate(),
-                        member().getLifecycleService())
-                .run(context.getEnvironment());
+    boolean mayTakeTurns() {
+        return mayTakeTurns;
     }
 
-    /** An instance that was never admitted has nothing to save. Its last save would wait for a permit, and then log an error. */
+    /** Ends the turns after the rosters have moved, if other instances stay. */
+    void endTurns() {
+        mayTakeTurns = false;
+        joined.orElseThrow().turns().stop();
+        turnShutdown().endTurns(context.getEnvironment());
+    }
+
+    private TurnShutdown turnShutdown() {
+        return new TurnShutdown(
+                runningKinds().turnRunners().values(),
+                context.getBean(Handover.class),
+                instances().gate(),
+                member().getLifecycleService());
+    }
+
+    /** An instance that has never held rosters has nothing to save. Its last save could wait for a permit or an owner, and then log an error. */
     private void skipLastSave() {
         store.ifPresent(opened -> opened.commitLoop().abort());
     }
@@ -275,8 +297,9 @@ final class WorkerEngine
     private void logStart() {
         Cluster cluster = member().getCluster();
         log.info(
-                "{} runs the workers of {} in the cluster {}, at {}; other instances: {}; store: {}",
+                "{} {} the workers of {} in the cluster {}, at {}; other instances: {}; store: {}",
                 instances().self().name(),
+                context.isCallerOnly() ? "only calls" : "runs",
                 String.join(", ", kinds.keySet()),
                 context.properties().cluster().name(),
                 cluster.getLocalMember().getAddress(),

@@ -53,6 +53,12 @@ class WorkersAutoConfiguration {
         return new WorkerEngine(application.getBeanFactory(), new EngineContext(application, loggers));
     }
 
+    @Bean
+    @Conditional(Enabled.class)
+    TurnPhase dispatchTurnPhase(WorkerEngine engine) {
+        return new TurnPhase(engine);
+    }
+
     static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
         try {
             return Binder.get(settings).bind(name, type);

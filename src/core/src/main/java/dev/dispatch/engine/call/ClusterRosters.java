@@ -11,6 +11,7 @@ import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -41,11 +42,7 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     /** After {@link #refuse}, waits until each change that is under way has been acknowledged or has failed. */
     void close() {
         changes.writeLock().lock();
-        try {
-            connection = null;
-        } finally {
-            changes.writeLock().unlock();
-        }
+        changes.writeLock().unlock();
     }
 
     private Connection connection() {
@@ -66,14 +63,26 @@ final class ClusterRosters implements RosterAccess, ReplySource {
         return connection().client().keys();
     }
 
+    /** Works after the stop too, because a row of the outbox needs only the database. */
     @Override
     public int key(String name) {
-        return connection().client().key(name);
+        return Objects.requireNonNullElseGet(connection, this::connection)
+                .client()
+                .key(name);
+    }
+
+    /** A stopped instance cannot measure the heaps. Its rows wait in the outbox until there is room. */
+    @Override
+    public void reserve(long bytes) {
+        Connection opened = connection;
+        if (opened != null && refusal == null) {
+            opened.reserveHeap().accept(bytes);
+        }
     }
 
     @Override
-    public void reserve(long bytes) {
-        connection().reserveHeap().accept(bytes);
+    public void requireOpen() {
+        var unused = connection();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxWriter;
+import dev.dispatch.engine.pool.CallerLimit;
 import dev.dispatch.engine.registry.HeapBudget;
 import dev.dispatch.engine.registry.HeapLimit;
 import dev.dispatch.engine.registry.PageRequest;
@@ -45,7 +46,8 @@ public final class KindClient<S> implements OutboxRelay.Kind {
             Optional<WorkerStore> store,
             HeapBudget heap,
             Acknowledgments acknowledgments,
-            FollowUpForwarder followUps) {}
+            FollowUpForwarder followUps,
+            CallerLimit callers) {}
 
     private final WorkerKind<S> kind;
     private final ClusterRosters rosters = new ClusterRosters();
@@ -69,9 +71,11 @@ public final class KindClient<S> implements OutboxRelay.Kind {
         pager = new WorkerPager(client.rosters(), client, WorkerEntry.SORT_KEYS);
         store.map(WorkerStore::outbox)
                 .ifPresent(outbox -> workers.onCommit.useOutbox(new OutboxWriter(outbox, client.rosters())));
+        ReplySource replies =
+                new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new);
         rosters.open(
                 store.map(opened -> opened.durableCalls(kind.name(), client)).orElse(client),
-                new ReplyWaiter(rosters, client, shared.acknowledgments(), workers.clock, CompletableFuture::new),
+                (send, timeout) -> shared.callers().admit(() -> replies.await(send, timeout)),
                 bytes -> shared.heap().reserve(bytes, CurrentTurn.isPresent() ? HeapLimit.TURNS : HeapLimit.CALLS),
                 client.gate());
     }

@@ -39,11 +39,14 @@ final class KindOnCommit<S> extends DeferredChanges<S> {
             reserveWorker(row);
         }
         OutboxWriter writer = outbox;
-        if (writer != null && (isFollowed ? writer.add(row) : writer.addBehindOthers(row))) {
+        if (isFollowed && writer != null && writer.add(row)) {
             return;
         }
+        workers.rosters.requireOpen();
         if (!isFollowed) {
-            plainCall.run();
+            if (writer == null || !writer.addBehindOthers(row)) {
+                plainCall.run();
+            }
             return;
         }
         if (row.operation() == Operation.PUT) {

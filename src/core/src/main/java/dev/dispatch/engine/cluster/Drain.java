@@ -34,6 +34,8 @@ import org.springframework.stereotype.Component;
  *
  * <p>An instance also stays a lite member while its application starts, unless the others need it. With a member list,
  * each promotion needs a permit.
+ *
+ * <p>A caller-only instance is drained from its start, and is never promoted.
  */
 @Component
 public class Drain implements DisposableBean {
@@ -106,7 +108,7 @@ public class Drain implements DisposableBean {
         thread.execute(this::step);
     }
 
-    /** Keeps a lite member from taking rosters, because its turns have ended for good. */
+    /** Keeps a lite member from taking rosters, because it will take no turns. */
     void forbidPromotion() {
         isPromotionForbidden = true;
     }
@@ -117,7 +119,10 @@ public class Drain implements DisposableBean {
 
     /** Makes this instance a data member: now, or when it has its permit and is no longer deferred. */
     void join() {
-        if (MemberReset.isEnabled(hazelcast.getConfig())) {
+        if (instances.isCallerOnly(instances.self().id())) {
+            forbidPromotion();
+            instances.self().become(State.DRAINED);
+        } else if (MemberReset.isEnabled(hazelcast.getConfig())) {
             instances.self().become(State.JOINING);
             instances.gate().subscribe(this::wake);
             wake();
@@ -155,7 +160,7 @@ public class Drain implements DisposableBean {
     /** Reacts to a new permit or a reset. Does not block. */
     void wake() {
         promotions.execute(() -> {
-            if (!holdsData()) {
+            if (!holdsData() && !isPromotionForbidden) {
                 beginSteps();
                 MemberPromotion.promote(hazelcast, this::shouldHoldData);
                 thread.execute(this::step);

@@ -1,6 +1,6 @@
 package dev.dispatch.engine.cluster;
 
-/** An instance cannot be drained. The message is for users, and says what to do. */
+/** An instance cannot be drained or resumed. The message is for users, and says what to do. */
 public class DrainRefusedException extends RuntimeException {
     DrainRefusedException(String message) {
         super(message);

@@ -42,6 +42,7 @@ public class Gate {
     }
 
     private final int minimumInstances;
+    private final boolean isCallerOnly;
     private final LongSupplier dataMembers;
     private final Supplier<Instance.State> ownState;
 
@@ -51,6 +52,11 @@ public class Gate {
 
     /** {@code dataMembers} counts the instances that hold data, so neither drained nor joining ones. */
     public Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState) {
+        this(minimumInstances, dataMembers, ownState, false);
+    }
+
+    Gate(int minimumInstances, LongSupplier dataMembers, Supplier<Instance.State> ownState, boolean isCallerOnly) {
+        this.isCallerOnly = isCallerOnly;
         this.minimumInstances = minimumInstances;
         this.dataMembers = dataMembers;
         this.ownState = ownState;
@@ -97,6 +103,9 @@ public class Gate {
 
     /** Describes the shortage while there are not {@linkplain #hasEnoughInstances enough instances}. */
     public String shortage() {
+        if (isCallerOnly && dataMembers.getAsLong() == 0) {
+            return "No instance runs workers, and this one has dispatch.caller-only=true";
+        }
         return minimumInstances == 1
                 ? Terms.of("All remaining instances are drained")
                 : Terms.of("Fewer than %d instances are active").formatted(minimumInstances);

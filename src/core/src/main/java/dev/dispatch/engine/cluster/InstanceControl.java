@@ -30,9 +30,17 @@ public final class InstanceControl {
     /**
      * Asks an instance, this one or another, to give its workers away or to take workers again. Idempotent, and does not wait for that instance.
      *
-     * @throws DrainRefusedException if too few active instances would remain
+     * @throws DrainRefusedException if too few active instances would remain, or a caller-only instance is to resume
      */
     public void setDrained(Instance instance, boolean drained) {
+        if (instances.isCallerOnly(instance.id())) {
+            if (drained) {
+                return;
+            }
+            throw new DrainRefusedException(
+                    "Cannot resume %s: it has dispatch.caller-only=true. Restart it without that setting."
+                            .formatted(instance.name()));
+        }
         if (drained && instance.state() == Instance.State.ACTIVE && !reserveDrain(instance.id())) {
             String reason = minimum == 1
                     ? Terms.of("it is the last active instance")

@@ -60,7 +60,8 @@ public class Instances {
         this.clock = clusterClock;
         this.history = new MemberHistory(cluster);
         this.control = new InstanceControl(hazelcast, this, announcements, minimum);
-        this.gate = new Gate(minimum, () -> view().dataMembers(), self::state);
+        this.gate = new Gate(
+                minimum, () -> view().dataMembers(), self::state, MemberConfig.isCallerOnly(cluster.getLocalMember()));
     }
 
     /** Called for each status of an instance, also of this one. */
@@ -150,6 +151,14 @@ public class Instances {
         return UUID.fromString(member.getAttribute(MemberConfig.PROCESS));
     }
 
+    /** Whether this is the id or the process of a present instance that only makes calls. */
+    public boolean isCallerOnly(UUID idOrProcess) {
+        return cluster.getMembers().stream()
+                .filter(MemberConfig::isCallerOnly)
+                .anyMatch(member ->
+                        member.getUuid().equals(idOrProcess) || process(member).equals(idOrProcess));
+    }
+
     public Optional<Instance> find(UUID id) {
         return all().stream().filter(instance -> instance.id().equals(id)).findFirst();
     }
@@ -194,6 +203,7 @@ public class Instances {
     public List<Instance> successors(UUID id) {
         List<Instance> staying = all().stream()
                 .filter(instance -> !instance.id().equals(id) && instance.state() != Instance.State.LEAVING)
+                .filter(instance -> !isCallerOnly(instance.id()))
                 .toList();
         List<Instance> active = staying.stream()
                 .filter(instance -> instance.state() == Instance.State.ACTIVE)

@@ -84,7 +84,7 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
         while (true) {
             ProcessShutdown.refuseStartIfInProgress();
             // Lite members hold no claims; in a cluster without data members, the promotion disturbs no other instance
-            if (!MemberReset.isEnabled(hazelcast.getConfig()) && lacksDataMembers()) {
+            if (mayPromoteItself() && lacksDataMembers()) {
                 MemberPromotion.promote(hazelcast);
             }
             try {
@@ -115,7 +115,12 @@ public record NameClaims(HazelcastInstance hazelcast, PasswordKey key, DispatchP
 
     /** With a member list, no member holds claims until one is listed. Each instance {@linkplain #renew renews} its claim after its promotion. */
     private boolean isPostponed() {
-        return MemberReset.isEnabled(hazelcast.getConfig()) && lacksDataMembers();
+        return !mayPromoteItself() && lacksDataMembers();
+    }
+
+    private boolean mayPromoteItself() {
+        return !MemberReset.isEnabled(hazelcast.getConfig())
+                && !MemberConfig.isCallerOnly(hazelcast.getCluster().getLocalMember());
     }
 
     private boolean lacksDataMembers() {

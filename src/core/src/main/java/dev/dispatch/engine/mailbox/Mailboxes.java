@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,6 +92,15 @@ public final class Mailboxes {
     /** A view of the names that have a mailbox. */
     public Set<String> names() {
         return Collections.unmodifiableSet(byName.keySet());
+    }
+
+    /** The names whose mailboxes have a message that expects a reply. Reads all mailboxes. */
+    public Set<String> calledNames() {
+        return byName.values().stream()
+                .flatMap(Deque::stream)
+                .filter(each -> each.message().caller() != null)
+                .map(Envelope::name)
+                .collect(Collectors.toSet());
     }
 
     /** The message that a worker handles now or next; null if it has none. */

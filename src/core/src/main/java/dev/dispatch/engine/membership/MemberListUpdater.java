@@ -105,7 +105,11 @@ public final class MemberListUpdater {
             return false;
         }
         report(read, side.proposal());
-        if (member.isLeaving() || !side.unconfirmed().isEmpty() || !isUnchangedFor(read, side.takeoverDelay(minimum))) {
+        // A caller-only instance could not run the workers of the instances that it would evict
+        if (member.isLeaving()
+                || (member.isCallerOnly() && !side.hasHalf())
+                || !side.unconfirmed().isEmpty()
+                || !isUnchangedFor(read, side.takeoverDelay(minimum))) {
             return false;
         }
         replace(read, read.list().next(ClusterSide.processes(side.proposal())));
@@ -146,7 +150,7 @@ public final class MemberListUpdater {
      * permit waits for such an instance. If none comes, it keeps the stored members and raises only the epoch.
      */
     private boolean restore(MembershipSnapshot read, MemberList known) {
-        boolean mayOverwrite = permits.permit().isGranted()
+        boolean mayOverwrite = (permits.permit().isGranted() && !member.isCallerOnly())
                 || read.livingOutside(known.processes()).isEmpty();
         if (!mayOverwrite && !isUnchangedFor(read, ClusterSide.MINORITY_DELAY)) {
             return false;

@@ -117,6 +117,11 @@ public record ApplicationPool(
         return TransactionSynchronizationManager.isActualTransactionActive();
     }
 
+    /** Whether Spring has bound a connection or an entity manager of this pool to the calling thread. */
+    boolean isBoundToThisThread() {
+        return keys.stream().anyMatch(TransactionSynchronizationManager::hasResource);
+    }
+
     /** A class of its own, which is loaded only if the application has HikariCP. */
     private static final class HikariPools {
         private final Map<HikariDataSource, ApplicationPool> pools = new LinkedHashMap<>();

@@ -32,6 +32,9 @@ public interface RosterAccess {
     /** Throws an {@link InsufficientMemoryException} unless so many more bytes fit into the heaps. */
     default void reserve(long bytes) {}
 
+    /** Throws if this instance accepts no calls, such as after its stop. */
+    default void requireOpen() {}
+
     /** Executes one command for each roster, and returns the sum of the answers. */
     int sum(Map<Integer, ? extends RosterCommand<Integer>> commands);
 

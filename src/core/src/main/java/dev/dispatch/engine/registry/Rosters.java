@@ -13,6 +13,7 @@ import com.hazelcast.partition.Partition;
 import com.hazelcast.partition.PartitionService;
 import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instances;
+import dev.dispatch.engine.cluster.member.HazelcastInternals;
 import dev.dispatch.engine.cluster.transport.EntryId;
 import dev.dispatch.engine.cluster.transport.Transport;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class Rosters {
     private final IMap<Integer, Roster> map;
-    private final PartitionService partitions;
+
     private final Instances instances;
     private final @Nullable Transport transport;
     final String whyMissing;
@@ -74,7 +75,7 @@ public class Rosters {
             String whyMissing) {
         this.transport = transport;
         this.map = hazelcast.getMap(map);
-        this.partitions = hazelcast.getPartitionService();
+        PartitionService partitions = hazelcast.getPartitionService();
         this.instances = instances;
         this.stored = stored;
         this.whyMissing = whyMissing;
@@ -239,12 +240,7 @@ public class Rosters {
 
     /** The key of the roster of a name. */
     public int key(String name) {
-        try {
-            return Objects.requireNonNull(
-                    keyOfPartition.get(partitions.getPartition(name).getPartitionId()));
-        } catch (HazelcastInstanceNotActiveException e) {
-            throw leaving(e);
-        }
+        return Objects.requireNonNull(keyOfPartition.get(HazelcastInternals.partitionOf(name, keys.size())));
     }
 
     public Optional<Member> owner(int key) {

@@ -42,6 +42,7 @@ public final class UnknownSettings {
                 DISPATCH,
                 List.of(
                         "enabled",
+                        "caller-only",
                         "recurring-kind",
                         "web.enabled",
                         "web.path",

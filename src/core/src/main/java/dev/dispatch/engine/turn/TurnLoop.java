@@ -56,6 +56,7 @@ final class TurnLoop<S> {
     private final UnrecordedTurns unrecorded;
     private final ExchangeRounds rounds = new ExchangeRounds();
 
+    private boolean hasBean;
     private boolean isApplicationReady;
     private boolean isStopping;
     private boolean isDraining;
@@ -180,7 +181,7 @@ final class TurnLoop<S> {
     /** Returns the milliseconds until the next exchange is due. */
     private long sendDueExchanges(long now) {
         long dueBy = isDraining ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
-        boolean takesTurns = isApplicationReady && !isDraining && !cluster.isSuspended();
+        boolean takesTurns = hasBean && !isDraining && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
         int maxBatch = executor.maxBatch(links.countDue(dueBy));
         boolean hasBacklog = false;
@@ -215,7 +216,8 @@ final class TurnLoop<S> {
                 limit,
                 takesSuspect,
                 kind.settings().awaitStore(),
-                isStoreReachable);
+                isStoreReachable,
+                !isApplicationReady);
     }
 
     /** Sends the buffered results to a roster, with a request for turns unless that is null. */
@@ -371,8 +373,22 @@ final class TurnLoop<S> {
         events.start();
     }
 
+    void answerCallsOnly() {
+        events.execute(() -> {
+            hasBean = true;
+            isApplicationReady = false;
+            isStopping = false;
+            isDraining = false;
+            haveTurnsEnded = false;
+        });
+    }
+
     void takeTurns() {
-        events.execute(() -> isApplicationReady = true);
+        events.execute(() -> {
+            hasBean = true;
+            isApplicationReady = true;
+            links.forEach(RosterLink::resync);
+        });
     }
 
     void beginStop() {

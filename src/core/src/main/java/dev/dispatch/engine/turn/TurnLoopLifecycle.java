@@ -109,6 +109,11 @@ public final class TurnLoopLifecycle<S> {
         loop.start();
     }
 
+    /** Handles only the mailboxes in which a {@code call} waits. For the time before {@link #takeTurns}, and after the turns have ended. */
+    public void answerCallsOnly() {
+        loop.answerCallsOnly();
+    }
+
     /**
      * Begins to take turns, and to apply schedules that a deploy has changed.
      *

@@ -49,7 +49,7 @@ class HookedApplication {
         return contextOf(application.getBean(WorkerEngine.class));
     }
 
-    private static EngineContext contextOf(WorkerEngine engine) {
+    static EngineContext contextOf(WorkerEngine engine) {
         return (EngineContext) Objects.requireNonNull(ReflectionTestUtils.getField(engine, "context"));
     }
 }

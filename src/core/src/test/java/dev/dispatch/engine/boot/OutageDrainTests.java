@@ -43,6 +43,7 @@ class OutageDrainTests {
                 "Other",
                 Instance.State.ACTIVE,
                 false,
+                false,
                 "",
                 "",
                 null,

@@ -347,4 +347,24 @@ class MemberListTests {
         assertThat(cluster.listed()).containsExactly(d);
         assertThat(a.holdsData).isFalse();
     }
+
+    @Test
+    void callerOnlyInstanceEvictsAnInstanceWithWorkersOnlyWhenThatIsDead() {
+        try (ScriptedCluster own = new ScriptedCluster()) {
+            Node worker = own.start();
+            Node caller = own.start();
+            caller.isCallerOnly = true;
+            ScriptedCluster.together(worker, caller);
+            own.run(5_000);
+            assertThat(own.listed()).containsExactly(worker, caller);
+
+            ScriptedCluster.together(caller);
+            own.run(60_000);
+            assertThat(own.listed()).contains(worker);
+
+            worker.isFrozen = true;
+            own.run(20_000);
+            assertThat(own.listed()).containsExactly(caller);
+        }
+    }
 }

@@ -51,6 +51,7 @@ final class ScriptedCluster implements AutoCloseable {
 
         boolean holdsData;
         boolean staysLite;
+        boolean isCallerOnly;
         boolean isFrozen;
         boolean lacksDatabase;
         boolean isLeaving;
@@ -92,7 +93,7 @@ final class ScriptedCluster implements AutoCloseable {
             if (millis >= beatAt) {
                 beat();
             }
-            holdsData |= acts() && !staysLite;
+            holdsData |= acts() && !staysLite && !isCallerOnly;
         }
 
         @Override
@@ -106,6 +107,11 @@ final class ScriptedCluster implements AutoCloseable {
         @Override
         public boolean isLeaving() {
             return isLeaving;
+        }
+
+        @Override
+        public boolean isCallerOnly() {
+            return isCallerOnly;
         }
 
         @Override

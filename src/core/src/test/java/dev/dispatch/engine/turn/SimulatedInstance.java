@@ -10,6 +10,7 @@ import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.pool.CallerLimit;
 import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.DurableCallClient;
 import dev.dispatch.engine.registry.RosterAccess;
@@ -109,7 +110,8 @@ final class SimulatedInstance {
                         Optional.empty(),
                         world.heaps.budget(this, PlantedBug.OUTBOX_IGNORES_HEAP),
                         acknowledgments,
-                        forwarder()));
+                        forwarder(),
+                        new CallerLimit(List.of())));
         calls = store == null ? client : new DurableCallClient(kind.name(), client, acknowledgments);
         watch = new ClusterMonitor(client, clock);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));

@@ -39,9 +39,12 @@ public final class MemberConfig {
     public static final String VERSION = "version";
     public static final String DISPATCH_VERSION = "dispatchVersion";
 
+    /** The attribute that is {@code true} for an instance which makes calls, but never holds workers. */
+    public static final String CALLER_ONLY = "callerOnly";
+
     /** The attributes that can differ between members. */
     public static final Set<String> INDIVIDUAL =
-            Set.of(PROCESS, KINDS, JOBS, PARTITION_THREADS, HOST, STARTED_AT, VERSION, DISPATCH_VERSION);
+            Set.of(PROCESS, CALLER_ONLY, KINDS, JOBS, PARTITION_THREADS, HOST, STARTED_AT, VERSION, DISPATCH_VERSION);
 
     /** The attribute with the version of the protocol. */
     public static final String PROTOCOL_VERSION = "The protocol of this version";
@@ -168,5 +171,10 @@ public final class MemberConfig {
     /** Whether two members can work in one cluster. */
     public static boolean haveSameProtocol(Member one, Member other) {
         return Objects.equals(one.getAttribute(PROTOCOL_VERSION), other.getAttribute(PROTOCOL_VERSION));
+    }
+
+    /** See {@link #CALLER_ONLY}. */
+    public static boolean isCallerOnly(Member member) {
+        return Boolean.parseBoolean(member.getAttribute(CALLER_ONLY));
     }
 }

@@ -3,6 +3,8 @@ package dev.dispatch.engine.registry.protocol;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.cluster.transport.BackupPolicy;
 import dev.dispatch.engine.cluster.transport.Deferrable;
@@ -113,7 +115,8 @@ public final class Call
         }
         if (owner == null
                 || !(entry.getValue() instanceof WorkerRoster roster)
-                || !isReady(roster, owner.instances().gate().permit())) {
+                || !isReady(roster, owner.instances().gate().permit())
+                || mayMissLastSave(owner.instances())) {
             return new Reply(Status.NOT_READY, 0, 0, "");
         }
         if (roster.saveLog().loadId() != request.load()) {
@@ -150,6 +153,11 @@ public final class Call
     /** The roster must have been compared since the last loss of an instance. The caller may know of that loss before the owner does. */
     private boolean isReady(WorkerRoster roster, Permit permit) {
         return permit.isGranted() && roster.isComparedIn(Math.max(permit.since(), request.since()));
+    }
+
+    /** Any other caller takes over the rosters of a leaving owner, or covers them with its own last save. */
+    private boolean mayMissLastSave(Instances instances) {
+        return instances.self().state() == Instance.State.LEAVING && instances.isCallerOnly(request.caller());
     }
 
     private int execute(RosterCommand<Integer> command, WorkerRoster roster) {

@@ -62,6 +62,12 @@ final class DueTurns {
             long recheckAt = Math.max(deadlines.earliest(), now + SAVE_RECHECK_MILLIS);
             return new Answer(List.of(), revoked, recheckAt, Roster.NEVER, false, false, 0, true, RosterNews.NONE);
         }
+        Set<String> called = request.onlyCalled() ? workers.calledNames() : null;
+        if (called != null && called.isEmpty()) {
+            // The next message asks for an exchange
+            long dueSince = deadlines.earliest() == Roster.NEVER ? Roster.NEVER : workers.dueSince(deadlines.first());
+            return new Answer(List.of(), revoked, Roster.NEVER, dueSince, false, false, 0, true, RosterNews.NONE);
+        }
         blockedByCalls = new HashSet<>();
         lastHandOutAt = now;
         if (request.limit() > 0) {
@@ -84,7 +90,9 @@ final class DueTurns {
                     || awaitsSend
                     || (request.awaitsCalls() && changes.isBehindWith(name))
                     || (request.awaitsStore() && changes.isUnsaved(name));
-            boolean isBlocked = awaitsSave || attempts.hasOrphan(name);
+            boolean isBlocked = awaitsSave
+                    || attempts.hasOrphan(name)
+                    || (called != null && (message == null || !called.contains(name)));
             if (!isBlocked && entry.isSuspect()) {
                 suspects++;
                 isBlocked = suspects > 1 || !request.takesSuspect();
@@ -127,6 +135,9 @@ final class DueTurns {
         Envelope message = workers.firstMessage(slot);
         if (message == null) {
             return null;
+        }
+        if (request.onlyCalled()) {
+            return message.dueAt() <= now ? message : null;
         }
         long turnAt = workers.scheduledAt(slot, message);
         return turnAt < message.dueAt() || (turnAt <= now && mustWait(message, request)) ? null : message;

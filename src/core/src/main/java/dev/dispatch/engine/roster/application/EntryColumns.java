@@ -10,6 +10,7 @@ import dev.dispatch.engine.roster.WorkerColumns;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.table.DeadlineIndex;
 import java.util.BitSet;
+import java.util.Set;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -161,6 +162,11 @@ final class EntryColumns extends WorkerColumns {
     @Nullable
     Envelope firstMessage(int slot) {
         return mailboxes.waiting() == 0 ? null : mailboxes.first(name[slot]);
+    }
+
+    /** See {@link Mailboxes#calledNames}. */
+    Set<String> calledNames() {
+        return mailboxes.calledNames();
     }
 
     /** The slots of the workers with an attempt. */

@@ -82,6 +82,7 @@ public record Exchange(
      * @param awaitsStore whether each turn waits until the store has the state that the turn starts from
      * @param awaitsCalls whether the store answers. A turn then waits for the save of the call that has set its state, and of a backlog of
      *     its own follow-ups
+     * @param onlyCalled whether the home handles only the mailboxes in which a caller waits for a reply, because its application starts or stops
      */
     public record Request(
             Set<UUID> processes,
@@ -89,7 +90,8 @@ public record Exchange(
             int limit,
             boolean takesSuspect,
             boolean awaitsStore,
-            boolean awaitsCalls) {}
+            boolean awaitsCalls,
+            boolean onlyCalled) {}
 
     /**
      * The answer to an exchange.

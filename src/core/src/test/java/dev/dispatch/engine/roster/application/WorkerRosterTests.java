@@ -92,7 +92,7 @@ class WorkerRosterTests {
                         "web-1",
                         limit > 0
                                 ? new Exchange.Request(
-                                        processes, isOutnumbered, limit, takesSuspect, awaitsStore, awaitsCalls)
+                                        processes, isOutnumbered, limit, takesSuspect, awaitsStore, awaitsCalls, false)
                                 : null,
                         nextToken,
                         TurnResults.of(results),

@@ -1,0 +1,34 @@
+package dev.dispatch.engine.boot;
+
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Ends the turns right after the web server, while the executors that turns may use still work. The rest of the {@link WorkerEngine} stops later,
+ * because tasks of those executors may make calls.
+ */
+record TurnPhase(WorkerEngine engine) implements SmartLifecycle {
+    @Override
+    public void start() {
+        engine.startTurnsWhenReady();
+    }
+
+    @Override
+    public void stop() {
+        ShutdownShield.stop(engine::endTurns);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return engine.mayTakeTurns();
+    }
+
+    @Override
+    public boolean isPauseable() {
+        return false;
+    }
+
+    @Override
+    public int getPhase() {
+        return DEFAULT_PHASE - 4_096;
+    }
+}
