@@ -42,6 +42,12 @@ record RoundTripDifference(
 
     /** Returns advice on how to let Jackson set the fields of a class. */
     static String remedyFor(Class<?> type) {
+        if (type.getName().equals("kotlin.time.Duration")) {
+            return "Use java.time.Duration, or enable KotlinFeature.UseJavaDurationConversion in the KotlinModule";
+        }
+        if (type.getName().startsWith("kotlin.time.") || type.getName().startsWith("kotlin.uuid.")) {
+            return "Use a type of Java instead, or register a serializer and a deserializer for " + type.getName();
+        }
         boolean isKotlin = Stream.of(type.getAnnotations())
                 .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
         return isKotlin
