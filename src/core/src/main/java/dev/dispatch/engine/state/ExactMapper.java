@@ -35,6 +35,9 @@ final class ExactMapper {
     static ObjectMapper from(
             ObjectMapper application, JavaType state, ComparedFields fields, FieldNameInspector names) {
         MapperBuilder<?, ?> mapper = application.rebuild();
+        // Before all modules, so that the deserializers of the application win
+        mapper.deserializerFactory(
+                mapper.deserializerFactory().withAdditionalDeserializers(LossDetector.optionalNumbers()));
         // As the last module, because other modules may change settings, too
         mapper.addModule(new SimpleModule(ExactMapper.class.getName()) {
             @Override
@@ -44,6 +47,7 @@ final class ExactMapper {
                         .addSerializerModifier(new AliasWriter())
                         .addSerializerModifier(new ExactZones.Writing())
                         .addDeserializerModifier(new ExactZones.Reading())
+                        .addDeserializerModifier(new LossDetector())
                         .addDeserializerModifier(names);
                 keepValues(mapper);
                 keepTimes(mapper);
@@ -73,8 +77,9 @@ final class ExactMapper {
         mapper.disable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN);
         mapper.enable(JsonNodeFeature.READ_NULL_PROPERTIES, JsonNodeFeature.WRITE_NULL_PROPERTIES);
         mapper.disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
-        // Else the next turn would overwrite a constant or subtype of another version with null
-        mapper.disable(EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
+        // Else the next turn would overwrite a constant or subtype of another version
+        mapper.disable(
+                EnumFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL, EnumFeature.READ_UNKNOWN_ENUM_VALUES_USING_DEFAULT_VALUE);
         mapper.enable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE, DeserializationFeature.WRAP_EXCEPTIONS);
         // A field that only this version knows begins as null, 0 or false
         mapper.disable(

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
@@ -66,10 +67,12 @@ final class FieldNameInspector extends ValueDeserializerModifier {
         if (unwraps) {
             Set<String> names = new HashSet<>();
             collectNames(config, bean.get(), NameTransformer.NOP, List.of(), names);
-            return new InspectingDeserializer(beans, propertyNames, names);
+            return new InspectingDeserializer(beans, propertyNames, names, true);
         }
-        return checksEveryClass || hasAliases || hasAnySetter(config, bean.get(), beans)
-                ? new InspectingDeserializer(beans, propertyNames, Set.of())
+        boolean hasAnySetter = hasAnySetter(config, bean.get(), beans);
+        boolean knowsAllNames = !hasAnySetter && bean.get().getObjectIdInfo() == null;
+        return checksEveryClass || hasAliases || hasAnySetter
+                ? new InspectingDeserializer(beans, propertyNames, Set.of(), checksEveryClass && knowsAllNames)
                 : beans;
     }
 
@@ -152,12 +155,20 @@ final class FieldNameInspector extends ValueDeserializerModifier {
     private static final class InspectingDeserializer extends DelegatingDeserializer {
         private final PropertyNames propertyNames;
 
-        /** All names, if the class has unwrapped values; else empty. */
-        private final Set<String> flatNames;
+        /** Further names that are known: those of unwrapped values, and those that the owner's property ignores. */
+        private final Set<String> otherNames;
 
-        InspectingDeserializer(ValueDeserializer<?> beans, PropertyNames propertyNames, Set<String> flatNames) {
+        /** Jackson tells no handler about unknown fields if a record has unwrapped values, or if its constructor throws. */
+        private final boolean reportsUnknown;
+
+        InspectingDeserializer(
+                ValueDeserializer<?> beans,
+                PropertyNames propertyNames,
+                Set<String> otherNames,
+                boolean reportsUnknown) {
             super(beans);
-            this.flatNames = flatNames;
+            this.otherNames = otherNames;
+            this.reportsUnknown = reportsUnknown;
             this.propertyNames = propertyNames;
         }
 
@@ -169,7 +180,22 @@ final class FieldNameInspector extends ValueDeserializerModifier {
                     beans,
                     new PropertyNames(
                             propertyNames.type(), propertyNames.properties(), propertyNames.ignored(), ignoresCase),
-                    flatNames);
+                    otherNames,
+                    reportsUnknown);
+        }
+
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            var contextual = (InspectingDeserializer) super.createContextual(context, property);
+            if (property == null || property.getMember() == null) {
+                return contextual;
+            }
+            Set<String> names = new HashSet<>(otherNames);
+            names.addAll(context.getAnnotationIntrospector()
+                    .findPropertyIgnoralByName(context.getConfig(), property.getMember())
+                    .findIgnoredForDeserialization());
+            return new InspectingDeserializer(
+                    contextual.getDelegatee(), contextual.propertyNames, names, reportsUnknown);
         }
 
         @Override
@@ -198,10 +224,8 @@ final class FieldNameInspector extends ValueDeserializerModifier {
         }
 
         private void check(Set<String> fields, ReadReport report) {
-            PropertyNames whole = propertyNames;
-            if (!flatNames.isEmpty()) {
-                whole = propertyNames.with(flatNames);
-                // Jackson tells no handler about the unknown fields of such a record
+            PropertyNames whole = otherNames.isEmpty() ? propertyNames : propertyNames.with(otherNames);
+            if (reportsUnknown) {
                 whole.unknown(fields).forEach(report::addUnknown);
             }
             String namingMismatch = whole.namingMismatch(fields);

@@ -2,12 +2,15 @@ package dev.dispatch.engine.state;
 
 import dev.dispatch.engine.state.StateCodec.Decoded;
 import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Writes the messages of a kind as JSON, as exactly as {@link StateCodec} writes states. The name of the type travels beside the JSON. Thread-safe. */
@@ -53,24 +56,45 @@ public final class MessageCodec {
 
     /** Throws an {@link IllegalArgumentException} if the kind does not receive the message, or if the message would not come back as it is. */
     public byte[] write(Object message) {
-        return codecOf(typeOf(message)).write(message);
+        return codecOf(typeOf(message)).writeWithoutComputed(message);
     }
 
     /**
      * Reads a whole message. A state keeps its unknown fields for a later turn, but a message is handled only once. So an unknown field is an error.
      *
      * @throws IllegalStateException if this version of the application does not know the type, a field or a value
+     * @throws IllegalArgumentException if a constructor refuses the message, and nothing shows that another version has written it
      */
     public Object read(String type, byte[] json) {
         StateCodec<Object> codec = codecOf(type);
-        Decoded<Object> message = codec.read(json);
-        List<String> unknown = codec.unknownFields(message);
-        if (!unknown.isEmpty()) {
+        Decoded<Object> message;
+        try {
+            message = codec.read(json);
+        } catch (IllegalStateException e) {
+            // The factory method of an enum throws for an unknown constant
+            if (e.getCause() instanceof ValueInstantiationException refusal
+                    && !refusal.getType().isEnumType()) {
+                ReadReport report = codec.inspect(json);
+                if (report.namingMismatch() == null && !report.hasLoss()) {
+                    requireNoUnknown(report.unknown(), type);
+                    throw new IllegalArgumentException(
+                            "The constructor of %s has refused the stored message"
+                                    .formatted(refusal.getType().getRawClass().getSimpleName()),
+                            Objects.requireNonNullElse(refusal.getCause(), e));
+                }
+            }
+            throw e;
+        }
+        requireNoUnknown(codec.unknownFields(message), type);
+        return message.state();
+    }
+
+    private static void requireNoUnknown(Collection<String> fields, String type) {
+        if (!fields.isEmpty()) {
             throw new IllegalStateException(
                     "This version does not know the field '%s' of %s. If the field was removed, name it in @JsonIgnoreProperties"
-                            .formatted(unknown.get(0), type));
+                            .formatted(Collections.min(fields), type));
         }
-        return message.state();
     }
 
     private StateCodec<Object> codecOf(String type) {

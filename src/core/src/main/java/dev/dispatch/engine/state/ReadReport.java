@@ -2,6 +2,7 @@ package dev.dispatch.engine.state;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,11 +11,14 @@ import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.deser.DeserializationProblemHandler;
 
-/** The unknown fields, aliases and naming mismatches that one read of a state has found, at any depth. */
+/** The unknown fields, aliases, naming mismatches and lost values that one read of a state has found, at any depth. */
 final class ReadReport {
     private final Set<String> unknown = new HashSet<>();
     private final Map<String, Set<String>> namesByAlias = new HashMap<>();
     private @Nullable String namingMismatch;
+
+    /** Each loss, with the field that first had it. Most reads have none, and allocate no map. */
+    private Map<String, String> losses = Map.of();
 
     static ReadReport of(DeserializationContext context) {
         // A deserializer of the application may start a read of its own
@@ -54,6 +58,27 @@ final class ReadReport {
     @Nullable
     String namingMismatch() {
         return namingMismatch;
+    }
+
+    void addLoss(String loss, String field) {
+        if (losses.isEmpty()) {
+            losses = new LinkedHashMap<>();
+        }
+        losses.putIfAbsent(loss, field);
+    }
+
+    boolean hasLoss() {
+        return !losses.isEmpty();
+    }
+
+    /** Describes the first loss that the other report lacks; null if there is none. */
+    @Nullable
+    String lossBeyond(ReadReport other) {
+        return losses.entrySet().stream()
+                .filter(loss -> !other.losses.containsKey(loss.getKey()))
+                .map(loss -> loss.getValue() + loss.getKey())
+                .findFirst()
+                .orElse(null);
     }
 
     boolean needsNameCheck() {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.JavaType;
@@ -14,8 +15,8 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 
 /**
- * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. Fields that only another version of the application
- * knows stay as they are. Thread-safe.
+ * Writes the states of a kind as JSON. A state comes back equal, or writing it fails. A stored value is read exactly, or reading it fails.
+ * Fields that only another version of the application knows stay as they are. Thread-safe.
  */
 public final class StateCodec<S> {
     private static final Pattern LINE_BREAK = Pattern.compile("\\s*\\R\\s*");
@@ -44,6 +45,7 @@ public final class StateCodec<S> {
     private final RoundTripCheck comparison;
     private final ObjectWriter exactWriter;
     private final ObjectWriter applicationWriter;
+    private final SingletonSupplier<ObjectWriter> filteringWriter;
     private final ObjectReader reader;
 
     /** Checks the names of every object, which is too slow for every read. */
@@ -62,6 +64,9 @@ public final class StateCodec<S> {
         this.comparison = new RoundTripCheck(fields, exact);
         this.exactWriter = exact.writerFor(type);
         this.applicationWriter = mapper.writerFor(type).without(SerializationFeature.INDENT_OUTPUT);
+        this.filteringWriter = SingletonSupplier.of(
+                () -> ExactMapper.from(ComputedGetterFilter.addTo(mapper), type, fields, new FieldNameInspector(false))
+                        .writerFor(type));
         this.reader = exact.readerFor(type);
         this.nameCheckingReader = ExactMapper.from(mapper, type, fields, new FieldNameInspector(true))
                 .readerFor(type);
@@ -80,6 +85,10 @@ public final class StateCodec<S> {
         String namingMismatch = report.needsNameCheck() ? namingMismatch(json) : null;
         if (namingMismatch != null) {
             throw new IllegalStateException(namingMismatch);
+        }
+        String loss = report.hasLoss() ? report.lossBeyond(reportOfOwnJson(state)) : null;
+        if (loss != null) {
+            throw new IllegalStateException(cannotRead(loss));
         }
         return new Decoded<>(state, json, report);
     }
@@ -105,26 +114,40 @@ public final class StateCodec<S> {
 
     /** Returns the line with which {@link #read} refuses a state of another naming strategy, or null for any other JSON. */
     public @Nullable String namingMismatch(byte[] json) {
+        String namingMismatch = inspect(json).namingMismatch();
+        return namingMismatch == null ? null : cannotRead(namingMismatch);
+    }
+
+    /** Reports all that it can find out, even if a constructor throws. */
+    ReadReport inspect(byte[] json) {
         ReadReport report = new ReadReport();
         try {
             var unused = parse(nameCheckingReader, json, report);
         } catch (RuntimeException e) {
             // The names were checked before a constructor could miss a value. Other failures are for read to report
         }
-        String namingMismatch = report.namingMismatch();
-        return namingMismatch == null ? null : cannotRead(namingMismatch);
+        return report;
     }
 
-    /** Returns the sorted names of the fields that the JSON had, at any depth, and that only another version of the application knows. */
+    /** Reports what only seems to come from another version, because the serializers of this version write it, too. */
+    private ReadReport reportOfOwnJson(S state) {
+        ReadReport report = new ReadReport();
+        try {
+            var unused = parse(reader, write(state), report);
+        } catch (IllegalArgumentException | JacksonException e) {
+            // This version cannot have written the state, so the caller reports all that it has found
+        }
+        return report;
+    }
+
+    /** Returns the names of the fields that the JSON had, at any depth, and that only another version of the application knows. */
     List<String> unknownFields(Decoded<S> decoded) {
         if (!decoded.report.hasUnknown()) {
             return List.of();
         }
-        // This version also writes fields that it does not read, such as those of computed getters
-        Set<String> computed = read(write(decoded.state)).report.unknown();
+        Set<String> own = reportOfOwnJson(decoded.state).unknown();
         return decoded.report.unknown().stream()
-                .filter(field -> !computed.contains(field))
-                .sorted()
+                .filter(field -> !own.contains(field))
                 .toList();
     }
 
@@ -147,6 +170,15 @@ public final class StateCodec<S> {
     /** Writes a new state, and carries over the unknown fields of the state {@code before}. */
     public byte[] write(S state, Decoded<S> before) {
         return writeChecked(state, before.report.hasUnknown() ? before : null);
+    }
+
+    /** Writes a message without what only its getters compute, unless it then would not come back as it is. */
+    byte[] writeWithoutComputed(S message) {
+        try {
+            return writeChecked(filteringWriter.obtain(), message, null);
+        } catch (IllegalArgumentException refusal) {
+            return write(message); // a deserializer of the application may need a computed field
+        }
     }
 
     private byte[] writeChecked(S state, @Nullable Decoded<S> before) {

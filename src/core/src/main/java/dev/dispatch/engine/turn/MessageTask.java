@@ -95,7 +95,7 @@ final class MessageTask<S> implements TurnTask<S> {
             decoded = decode();
             return null;
         } catch (IllegalStateException e) {
-            // The sender could read this message back, so the sender has another version of the application
+            // Another version has sent the message. If a constructor refuses it instead, the attempt fails
             return postpone(String.valueOf(e.getMessage()), MAX_VERSION_WAIT_MILLIS, now);
         }
     }

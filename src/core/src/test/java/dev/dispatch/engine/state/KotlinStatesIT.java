@@ -35,6 +35,7 @@ class KotlinStatesIT {
     private static final String SOURCE = """
             import java.math.BigDecimal
             import java.time.ZonedDateTime
+            import kotlin.time.Duration
 
             data class Account(
                 val ownerName: String,
@@ -49,11 +50,13 @@ class KotlinStatesIT {
             }
 
             data class Counter(val count: Int = 0)
+            data class Poll(val pause: Duration, val limit: Duration?, val steps: List<Duration>)
 
             fun defaults() = Account("Ada")
             fun changed() = Account(
                 "Ada", BigDecimal("10.50"), null, ZonedDateTime.parse("2027-03-27T09:00+01:00[Europe/Berlin]"), emptyList(), false)
             fun counted() = Counter(3)
+            fun poll() = Poll(Duration.parse("1.5s"), Duration.parse("3d"), listOf(Duration.parse("1ns")))
             """;
 
     private static URLClassLoader classes;
@@ -143,6 +146,22 @@ class KotlinStatesIT {
                     .withMessageContaining("jackson-module-kotlin")
                     .withMessageNotContaining("\n");
         }
+    }
+
+    @Test
+    void durationOfKotlinIsRefusedWithItsOwnRemedy() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> copy(withModule, state("poll")))
+                .withMessageContainingAll("pause: ", "Use java.time.Duration", "UseJavaDurationConversion")
+                .withMessageNotContaining("primary constructor");
+    }
+
+    @Test
+    void messageHasNoComputedProperties() throws ReflectiveOperationException {
+        assertThat(text(MessageCodec.of(withModule, classes.loadClass("Account"))
+                        .write(state("defaults"))))
+                .contains("ownerName", "isActive")
+                .doesNotContain("isEmpty", "initial");
     }
 
     private static StateCodec<Object> accounts(JsonMapper mapper) throws ClassNotFoundException {

@@ -18,6 +18,7 @@ import dev.dispatch.engine.registry.protocol.WorkerCommand.RescheduleWorkers;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.engine.state.MessageCodec;
 import dev.dispatch.testing.LoggedWarnings;
 import dev.dispatch.worker.MessageRejectedException;
 import dev.dispatch.worker.Schedule;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import tools.jackson.databind.json.JsonMapper;
 
 @ExtendWith(OutputCaptureExtension.class)
 class MessageTaskTests {
@@ -136,6 +138,32 @@ class MessageTaskTests {
         assertThat(loop.firstMessage().attempts()).isZero();
         assertThat(loop.firstMessage().failure()).contains(isReceiver ? "type Refund" : "Receiver");
         assertThat(loop.exchanges).isBetween(10, 40);
+    }
+
+    record Reminder(long at) {
+        Reminder {
+            if (at < VirtualTime.START) {
+                throw new IllegalStateException("The time has passed");
+            }
+        }
+    }
+
+    @Test
+    void messageThatItsConstructorRefusesBecomesADeadLetter(CapturedOutput output) {
+        MessageCodec reminders = MessageCodec.of(JsonMapper.shared(), Reminder.class);
+        loop.variant = kind -> kind.withMessages(reminders);
+        loop.settings.put("retry-after", "2ms");
+        loop.send(new Message(
+                UUID.randomUUID(), "Ada", "Reminder", "{\"at\":1}".getBytes(UTF_8), null, loop.now, null, null));
+        loop.start();
+        loop.pass(2_000);
+
+        assertThat(loop.deadLetters())
+                .singleElement()
+                .extracting(Envelope::failure)
+                .asString()
+                .endsWith("The time has passed");
+        assertThat(output).contains("is now a dead letter (Reminder, id ");
     }
 
     @ParameterizedTest
