@@ -15,6 +15,7 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.Rosters;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.engine.settings.StoreLocation;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +60,23 @@ public final class SimulatedRegistry {
         gate.closeDuring(stub(
                 Gate.MergeProgress.class, Map.of("started", merges::getAsInt, "inProgress", merging::getAsBoolean)));
         centers = stub(Instances.class, Map.of("self", () -> self, "gate", () -> gate));
-        rosters = new RegistryConfiguration().rosters(hazelcast, centers, properties);
+        rosters =
+                new Rosters(
+                        hazelcast,
+                        null,
+                        centers,
+                        RegistryConfiguration.ROSTERS,
+                        StoreLocation.of(properties).isPresent(),
+                        "not loaded") {
+                    /** The simulator assigns names to its few partitions itself. */
+                    @Override
+                    public int key(String name) {
+                        return hazelcast
+                                .getPartitionService()
+                                .getPartition(name)
+                                .getPartitionId();
+                    }
+                };
         RosterClient client = new RosterClient(rosters, centers, properties, nanoTime, parkNanos);
         registry = new HeroRegistry(rosters, client, new HeapCapacity(centers, properties), rules, clock, event -> {});
         terminations =
