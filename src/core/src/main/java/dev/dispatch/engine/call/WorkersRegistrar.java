@@ -1,5 +1,9 @@
 package dev.dispatch.engine.call;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import dev.dispatch.engine.observation.MicrometerTracePropagator;
 import dev.dispatch.engine.observation.TracePropagator;
 import dev.dispatch.engine.recurring.Job;
@@ -74,13 +78,20 @@ public record WorkersRegistrar(
                     () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind)));
         }
         checkKinds.accept(kinds);
-        TurnRollbackInterceptor.register(registry);
+        TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));
         if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
             register(
                     registry,
                     DeclaredTypeCheck.BEAN,
                     new RootBeanDefinition(DeclaredTypeCheck.class, () -> new DeclaredTypeCheck(beans)));
         }
+    }
+
+    private static Map<String, List<String>> methodsWithTurnByBean(List<RecurringMethod> jobs) {
+        return jobs.stream()
+                .filter(job -> job.method().getParameterCount() > 0)
+                .collect(groupingBy(
+                        RecurringMethod::bean, mapping(job -> job.method().getName(), toList())));
     }
 
     private void registerWorkers(

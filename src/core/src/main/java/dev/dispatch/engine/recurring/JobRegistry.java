@@ -60,6 +60,6 @@ public final class JobRegistry implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        jobs.values().forEach(job -> job.invoker().checkProxy());
+        jobs.values().forEach(job -> job.invoker().checkBean());
     }
 }

@@ -17,8 +17,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** A method with {@link Recurring}, and the name of its bean. */
-public record RecurringMethod(String bean, Method method, Recurring annotation) {
+/** A method with {@link Recurring}, and the name and the declared type of its bean. */
+public record RecurringMethod(String bean, Class<?> type, Method method, Recurring annotation) {
     private static final Logger log = LoggerFactory.getLogger(RecurringMethod.class);
 
     /** Finds the methods in the declared types of all beans. Creates no bean, and checks nothing. */
@@ -28,7 +28,9 @@ public record RecurringMethod(String bean, Method method, Recurring annotation) 
             boolean isScopedProxy = beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(bean));
             Class<?> type = isScopedProxy ? null : beans.getType(bean, false);
             if (type != null) {
-                scan(type).forEach((method, annotation) -> found.add(new RecurringMethod(bean, method, annotation)));
+                scan(type)
+                        .forEach(
+                                (method, annotation) -> found.add(new RecurringMethod(bean, type, method, annotation)));
             }
         }
         found.sort(Comparator.comparing(RecurringMethod::toString));

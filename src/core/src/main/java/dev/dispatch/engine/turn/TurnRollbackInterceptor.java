@@ -2,6 +2,9 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -17,18 +20,22 @@ import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 
 /**
- * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker. Advice such as {@code @Retryable} catches that
+ * Undoes {@code finish}, {@code next} and {@code afterTurn} of a try that fails inside the proxy of a worker or a job. Advice such as {@code @Retryable} catches that
  * failure, so the engine sees only one attempt, which succeeds. The next try also gets new copies of the state and the message.
  */
 public final class TurnRollbackInterceptor implements BeanPostProcessor {
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
-    private TurnRollbackInterceptor() {}
+    private final Map<String, List<String>> jobMethodsByBean;
+
+    TurnRollbackInterceptor(Map<String, List<String>> jobMethodsByBean) {
+        this.jobMethodsByBean = jobMethodsByBean;
+    }
 
     /** Adds this processor without an order, so it runs after the processors that create proxies. */
-    public static void register(BeanDefinitionRegistry registry) {
-        RootBeanDefinition definition =
-                new RootBeanDefinition(TurnRollbackInterceptor.class, TurnRollbackInterceptor::new);
+    public static void register(BeanDefinitionRegistry registry, Map<String, List<String>> jobMethodsByBean) {
+        RootBeanDefinition definition = new RootBeanDefinition(
+                TurnRollbackInterceptor.class, () -> new TurnRollbackInterceptor(jobMethodsByBean));
         // Ahead-of-time processing cannot generate code for a supplier
         definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
         registry.registerBeanDefinition("dispatchTurnSavepoints", definition);
@@ -36,39 +43,44 @@ public final class TurnRollbackInterceptor implements BeanPostProcessor {
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
+        List<String> methods = new ArrayList<>(jobMethodsByBean.getOrDefault(name, List.of()));
+        if (bean instanceof Worker<?>) {
+            methods.addAll(List.of("turn", "receive"));
+        }
         Object layer = bean;
-        while (layer instanceof Worker<?> && layer instanceof Advised proxy) {
-            addSavepoints(proxy, name);
+        while (!methods.isEmpty() && layer instanceof Advised proxy) {
+            addSavepoints(proxy, name, methods);
             layer = AopProxyUtils.getSingletonTarget(proxy);
         }
         return bean;
     }
 
-    private static void addSavepoints(Advised proxy, String kind) {
+    private static void addSavepoints(Advised proxy, String bean, List<String> methods) {
         if (proxy.isFrozen()) {
             log.warn(
                     "The proxy of {} is frozen; if it retries a turn, finish(), next() and afterTurn() of the failed try still count",
-                    kind);
+                    bean);
             return;
         }
         // Any advice may fail, as a commit does, and any advice may catch the failure
         for (int position = proxy.getAdvisorCount(); position > 0; position--) {
-            proxy.addAdvisor(position, savepoint());
+            proxy.addAdvisor(position, savepoint(methods));
         }
     }
 
-    private static Advisor savepoint() {
+    private static Advisor savepoint(List<String> methods) {
         var advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) TurnRollbackInterceptor::proceed);
-        advisor.setMappedNames("turn", "receive");
+        advisor.setMappedNames(methods.toArray(String[]::new));
         return advisor;
     }
 
     private static @Nullable Object proceed(MethodInvocation call) throws Throwable {
         @Nullable Object[] arguments = call.getArguments();
-        if (arguments.length < 2 || !(arguments[arguments.length - 1] instanceof RunningTurn<?> turn)) {
+        if (arguments.length == 0 || !(arguments[arguments.length - 1] instanceof RunningTurn<?> turn)) {
             return call.proceed();
         }
-        Runnable rollback = turn.beginTry(arguments);
+        // A job has neither a state nor a message
+        Runnable rollback = arguments.length == 1 ? turn.requests.savepoint() : turn.beginTry(arguments);
         try {
             return call.proceed();
         } catch (Throwable failure) {

@@ -6,11 +6,13 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import dev.dispatch.engine.settings.Refusals;
 import dev.dispatch.worker.AutoConfigureTestWorkers;
 import dev.dispatch.worker.Kind;
+import dev.dispatch.worker.Receiver;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.TestWorkers;
 import dev.dispatch.worker.Turn;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerGaveUpEvent;
+import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -33,6 +36,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -183,6 +188,70 @@ class RecurringTests {
                 });
     }
 
+    record Deposit(long cents) implements WorkerMessage<Long> {}
+
+    static class Accounts implements Receiver<Long, Deposit> {
+        @Override
+        public Long receive(Long cents, Deposit deposit, Turn turn) {
+            return cents + deposit.cents();
+        }
+    }
+
+    @EnableResilientMethods
+    static class Retries {}
+
+    static class Interest {
+        private final Workers<Long> accounts;
+        private int tries;
+
+        Interest(Workers<Long> accounts) {
+            this.accounts = accounts;
+        }
+
+        @Transactional
+        @Retryable(delay = 0)
+        @Recurring(every = "1d", name = "interest")
+        public void run(Turn turn) {
+            accounts.afterTurn(turn).send("Ada", new Deposit(100));
+            if (++tries < 3) {
+                turn.finish();
+                throw new IllegalStateException("Deadlock");
+            }
+        }
+    }
+
+    static class InterestWithInterface extends Interest implements Task {
+        InterestWithInterface(Workers<Long> accounts) {
+            super(accounts);
+        }
+    }
+
+    @Scope(value = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+    static class ScopedInterest extends Interest {
+        ScopedInterest(Workers<Long> accounts) {
+            super(accounts);
+        }
+    }
+
+    record Bank(
+            TestWorkers<Long> accounts,
+            @Qualifier("recurring") Workers<?> jobs) {}
+
+    @ParameterizedTest
+    @ValueSource(classes = {Interest.class, InterestWithInterface.class, ScopedInterest.class})
+    void onlyTheSuccessfulTryOfAJobCounts(Class<?> job) {
+        runner.withUserConfiguration(Transactions.class, Retries.class, Accounts.class, Bank.class, job)
+                .run(context -> {
+                    Bank bank = context.getBean(Bank.class);
+                    bank.accounts().enlist("Ada", 0L);
+                    bank.accounts().pass(Duration.ofHours(1));
+
+                    assertThat(bank.accounts().find("Ada").orElseThrow().state())
+                            .isEqualTo(100);
+                    assertThat(bank.jobs().find("interest")).isPresent();
+                });
+    }
+
     static class Sites implements Worker<String> {
         @Override
         public String turn(String state, Turn turn) {
@@ -244,6 +313,36 @@ class RecurringTests {
         void run() {}
     }
 
+    static class ScheduledTwice {
+        @Scheduled(fixedRate = 1)
+        @Scheduled(fixedRate = 2)
+        @Recurring(every = "1h")
+        void run() {}
+    }
+
+    @Async
+    @Scope("prototype")
+    static class AsynchronousSubclass extends WithClassProxy {}
+
+    static class HiddenAsynchronousSubclass {
+        @Bean
+        WithClassProxy task() {
+            return new AsynchronousSubclass();
+        }
+    }
+
+    static class FinalOverride extends WithClassProxy {
+        @Override
+        public final void run(Turn turn) {}
+    }
+
+    static class HiddenFinalOverride {
+        @Bean
+        WithClassProxy task() {
+            return new FinalOverride();
+        }
+    }
+
     static class Overloaded extends WithClassProxy {
         @Recurring(every = "1h")
         void run() {}
@@ -277,6 +376,10 @@ class RecurringTests {
                 arguments(WithParameter.class, "no parameter, or one Turn"),
                 arguments(AlsoScheduled.class, "remove @Scheduled"),
                 arguments(Asynchronous.class, "use no @Async"),
+                arguments(ScheduledTwice.class, "remove @Scheduled"),
+                arguments(AsynchronousSubclass.class, "use no @Async"),
+                arguments(HiddenAsynchronousSubclass.class, "use no @Async"),
+                arguments(HiddenFinalOverride.class, "neither private nor final"),
                 arguments(Overloaded.class, "also has the name 'overloaded.run'"),
                 arguments(FinalBehindProxy.class, "neither private nor final"),
                 arguments(NotInInterface.class, "add it to an interface"),

@@ -14,13 +14,13 @@ import dev.dispatch.worker.Worker;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.ProxyFactory;
-import org.springframework.beans.BeanUtils;
 
 class FollowUpTests {
     private final LoopFixture loop = new LoopFixture();
@@ -72,8 +72,8 @@ class FollowUpTests {
             }
             return call.proceed();
         });
-        Worker<String> proxy = (Worker<String>) BeanUtils.instantiateClass(TurnRollbackInterceptor.class)
-                .postProcessAfterInitialization(factory.getProxy(), "notes");
+        Worker<String> proxy = (Worker<String>)
+                new TurnRollbackInterceptor(Map.of()).postProcessAfterInitialization(factory.getProxy(), "notes");
         loop.variant = kind ->
                 new WorkerKind<>("notes", () -> proxy, kind.codec(), kind.settings()).withMessages(kind.messages());
         loop.onMessage = turn -> {
