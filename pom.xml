@@ -53,9 +53,12 @@
         <checker-qual.version>4.4.0</checker-qual.version>
         <client-java-api.version>24.0.0</client-java-api.version>
         <lincheck.version>3.7</lincheck.version>
-        <springdoc.version>3.2.0</springdoc.version>
+        <springdoc.version>3.3.0</springdoc.version>
         <stompjs.version>7.2.1</stompjs.version>
         <turbo.version>8.0.21</turbo.version>
+
+        <!-- Newer than the one that Spring Boot manages -->
+        <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
 
         <!-- The last release of Error Prone that runs on JDK 17 -->
         <error-prone.version>2.42.0</error-prone.version>

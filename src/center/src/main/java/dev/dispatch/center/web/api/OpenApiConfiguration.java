@@ -50,7 +50,7 @@ class OpenApiConfiguration {
                 .forEach(bean -> bean.setLazyInit(true));
     }
 
-    /** Like springdoc's, but creates the index page and a second JSON library for it when the page is first read. */
+    /** Like springdoc's, but creates the index page only when that page is first read. */
     @Bean
     @ConditionalOnBooleanProperty({"springdoc.api-docs.enabled", "springdoc.swagger-ui.enabled"})
     SwaggerWebMvcConfigurer swaggerUi(
