@@ -99,6 +99,11 @@
                                 </includes>
                             </artifactSet>
                             <relocations>
+                                <!-- Hazelcast gets the application's Jackson, which users can update. The first match wins -->
+                                <relocation>
+                                    <pattern>com.hazelcast.shaded.tools.jackson</pattern>
+                                    <shadedPattern>tools.jackson</shadedPattern>
+                                </relocation>
                                 <!-- Classes, and with them loggers and the clock -->
                                 <relocation>
                                     <pattern>com.hazelcast</pattern>
@@ -126,6 +131,15 @@
                                         <include>THIRD-PARTY.txt</include>
                                         <include>META-INF/attribution.txt</include>
                                     </includes>
+                                    <excludes>
+                                        <!-- Its copies of Jackson 2 and 3 -->
+                                        <exclude>com/hazelcast/shaded/com/fasterxml/**</exclude>
+                                        <exclude>com/hazelcast/shaded/tools/**</exclude>
+                                        <exclude>META-INF/*/*.jackson.*/**</exclude>
+                                        <!-- These need Jackson jr, and serve only Jet, which is off -->
+                                        <exclude>com/hazelcast/jet/json/**</exclude>
+                                        <exclude>META-INF/services/com.hazelcast.SerializerHook</exclude>
+                                    </excludes>
                                 </filter>
                                 <filter>
                                     <artifact>dev.dispatch:dispatch-core</artifact>

@@ -7,11 +7,16 @@ import dev.dispatch.engine.settings.DispatchProperties;
 import dev.dispatch.engine.settings.SettingNames;
 import dev.dispatch.engine.turn.WorkerSettings;
 import java.io.IOException;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.io.ClassPathResource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -29,6 +34,36 @@ class JarIT {
                 .allMatch(
                         name -> name.matches(
                                 "(?i).*(licen[cs]e|notice|third-party|attribution).*|META-INF/(MANIFEST.MF|maven/.*|.*spring.*)"));
+    }
+
+    @Test
+    void jarHasNoCopyOfJackson() {
+        assertThat(jar.stream().map(ZipEntry::getName)).noneMatch(name -> name.matches(".*[./]jackson[./].*"));
+    }
+
+    @Test
+    void hazelcastNeedsOnlyTheJacksonOfTheApplication() throws IOException {
+        Pattern jacksonClass = Pattern.compile("(dev/dispatch/shaded/[a-z/]+|tools|com/fasterxml)/jackson/[\\w/$]+");
+        Set<String> used = new TreeSet<>();
+        for (ZipEntry entry : Collections.list(jar.entries())) {
+            if (entry.getName().startsWith("dev/dispatch/shaded/")) {
+                jacksonClass.matcher(read(entry.getName())).results().forEach(match -> used.add(match.group()));
+            }
+        }
+
+        assertThat(used)
+                .isNotEmpty()
+                .allMatch(name -> name.startsWith("tools/jackson/core/"))
+                .allMatch(name -> JsonMapper.class.getResource("/" + name + ".class") != null);
+    }
+
+    @Test
+    void removedSerializersServeOnlyJet() throws IOException {
+        assertThat(new ClassPathResource("META-INF/services/com.hazelcast.SerializerHook")
+                        .getContentAsString(UTF_8)
+                        .lines())
+                .filteredOn(line -> !line.isBlank() && !line.startsWith("#"))
+                .allMatch(hook -> hook.startsWith("com.hazelcast.jet."));
     }
 
     @Test
