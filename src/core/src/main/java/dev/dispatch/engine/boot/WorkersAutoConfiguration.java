@@ -16,14 +16,18 @@ import dev.dispatch.worker.Workers;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindResult;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -104,6 +108,23 @@ class WorkersAutoConfiguration {
 
     static boolean isEnabled(Environment settings) {
         return bind(settings, "dispatch.enabled", Boolean.class).orElse(true);
+    }
+
+    /** Explains the 404 of the console in a web application without Spring MVC, such as one on WebFlux or Jersey. */
+    @ConditionalOnWebApplication
+    @Conditional({Enabled.class, WorkersWebConfiguration.Enabled.class})
+    static class ConsoleCheck {
+        private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+        @Bean
+        SmartInitializingSingleton dispatchConsoleCheck(ListableBeanFactory beans) {
+            return () -> {
+                if (!beans.containsBean(WorkersWebConfiguration.ROUTES)) {
+                    log.warn(
+                            "The console and its API are off, because they need Spring MVC and do not run on WebFlux; the workers are not affected. Set dispatch.web.enabled=false to hide this warning");
+                }
+            };
+        }
     }
 
     static class HasWorkers extends AnyNestedCondition {

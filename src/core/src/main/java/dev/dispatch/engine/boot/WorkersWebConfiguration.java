@@ -35,6 +35,8 @@ import org.springframework.web.servlet.function.RouterFunctions;
 @ConditionalOnBean(WorkerEngine.class)
 @Conditional(WorkersWebConfiguration.Enabled.class)
 class WorkersWebConfiguration {
+    static final String ROUTES = "dispatchWorkersRoutes";
+
     private static final String PATH = "dispatch.web.path";
     private static final String ROLE = "dispatch.web.role";
     private static final String LOCAL = "dispatch.web.local";
@@ -47,7 +49,7 @@ class WorkersWebConfiguration {
         return new ApplicationRoutes(path(settings), mappings);
     }
 
-    @Bean
+    @Bean(ROUTES)
     RouterFunction<?> dispatchWorkersRoutes(Environment settings, WorkerEngine engine, ApplicationRoutes own) {
         ConsoleRoutes console = new ConsoleRoutes(
                 path(settings),
