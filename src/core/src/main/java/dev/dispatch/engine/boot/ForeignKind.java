@@ -49,7 +49,7 @@ final class ForeignKind implements OutboxRelay.Kind {
                 },
                 new StateCodec<>(json, json.constructType(Object.class)),
                 WorkerSettings.of(settings, kind.name()));
-        client = new KindClient<>(kind.isRecurring() ? withoutBean.asRecurring(Map.of()) : withoutBean, clock);
+        client = new KindClient<>(kind.isRecurring() ? withoutBean.asRecurring(Map.of(), 0) : withoutBean, clock);
     }
 
     Rosters rosters() {

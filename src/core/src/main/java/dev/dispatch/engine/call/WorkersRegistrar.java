@@ -21,6 +21,7 @@ import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +76,7 @@ public record WorkersRegistrar(
                     kind,
                     ResolvableType.forClass(Job.class),
                     workers.isEmpty(),
-                    () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind)));
+                    () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind), InstantSource.system()));
         }
         checkKinds.accept(kinds);
         TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));

@@ -5,6 +5,7 @@ import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Workers;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ public final class JobRegistry implements SmartInitializingSingleton {
     }
 
     /** Returns the kind whose workers are the jobs. Refuses the start if a setting is invalid. */
-    public WorkerKind<Job> toKind(String kind, TurnObserver observer) {
+    public WorkerKind<Job> toKind(String kind, TurnObserver observer, InstantSource clock) {
         JobSettings settings = new JobSettings(environment, kind);
         JobWorker worker = new JobWorker(jobs);
         JsonMapper json = JsonMapper.shared(); // the application's mapper must not shape this stored state
@@ -55,7 +56,9 @@ public final class JobRegistry implements SmartInitializingSingleton {
                         new StateCodec<>(json, json.constructType(Job.class)),
                         settings.ofKind(),
                         observer)
-                .asRecurring(jobs.keySet().stream().collect(Collectors.toMap(name -> name, settings::ofJob)));
+                .asRecurring(
+                        jobs.keySet().stream().collect(Collectors.toMap(name -> name, settings::ofJob)),
+                        clock.millis());
     }
 
     @Override

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param worker supplies the bean lazily, because the bean may inject {@link Workers} itself
  * @param messages null unless the bean is a {@link Receiver}
- * @param jobs null unless the workers are recurring jobs. Then it has the settings of the jobs that this instance knows, by name
+ * @param jobs null unless the workers are recurring jobs
  */
 public record WorkerKind<S>(
         String name,
@@ -40,9 +40,12 @@ public record WorkerKind<S>(
         WorkerSettings settings,
         TurnObserver observer,
         @Nullable MessageCodec messages,
-        @Nullable Map<String, WorkerSettings> jobs) {
+        @Nullable Jobs jobs) {
     private static final int MAX_KEY_LENGTH = 200;
     private static final VarHandle TIMING = timingOfSchedule();
+
+    /** The settings of the jobs that this instance knows, by name, and the time of its start in epoch milliseconds. */
+    record Jobs(Map<String, WorkerSettings> settings, long startedAt) {}
 
     /** Creates a kind without messages. */
     public WorkerKind(
@@ -68,8 +71,9 @@ public record WorkerKind<S>(
         return new WorkerKind<>(name, worker, codec, settings, observer, received, jobs);
     }
 
-    public WorkerKind<S> asRecurring(Map<String, WorkerSettings> knownJobs) {
-        return new WorkerKind<>(name, worker, codec, settings, observer, messages, Map.copyOf(knownJobs));
+    public WorkerKind<S> asRecurring(Map<String, WorkerSettings> knownJobs, long startedAt) {
+        return new WorkerKind<>(
+                name, worker, codec, settings, observer, messages, new Jobs(Map.copyOf(knownJobs), startedAt));
     }
 
     /** Whether the workers are recurring jobs. A job that has used up its attempts skips its turn, while another worker is paused. */
@@ -78,17 +82,17 @@ public record WorkerKind<S>(
     }
 
     public Set<String> jobNames() {
-        return jobs == null ? Set.of() : jobs.keySet();
+        return jobs == null ? Set.of() : jobs.settings().keySet();
     }
 
     /** Whether a worker is a job that only another version of the application has. */
     boolean isUnknownJob(String workerName) {
-        return jobs != null && !jobs.containsKey(workerName);
+        return jobs != null && !jobs.settings().containsKey(workerName);
     }
 
     /** Returns the settings for the timeout and the retries of a worker. */
     public WorkerSettings settingsOf(String workerName) {
-        return jobs == null ? settings : jobs.getOrDefault(workerName, settings);
+        return jobs == null ? settings : jobs.settings().getOrDefault(workerName, settings);
     }
 
     /** Names the setting that limits the attempts of a worker, for the log. */

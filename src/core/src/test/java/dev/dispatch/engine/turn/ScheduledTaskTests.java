@@ -51,7 +51,7 @@ class ScheduledTaskTests {
     void jobWaitsForItsNextTimeAfterItsOwnMaxAttempts() {
         WorkerSettings own = loop.kind().settings();
         loop.settings.clear();
-        loop.variant = kind -> kind.asRecurring(Map.of("Ada", own));
+        loop.variant = kind -> kind.asRecurring(Map.of("Ada", own), loop.now);
         loop.start();
         loop.pass(15_000);
 
@@ -60,7 +60,7 @@ class ScheduledTaskTests {
 
     @Test
     void unknownJobWaitsWithoutAFailure() {
-        loop.variant = kind -> kind.asRecurring(Map.of());
+        loop.variant = kind -> kind.asRecurring(Map.of(), loop.now);
         loop.start();
         loop.pass(5_000);
 

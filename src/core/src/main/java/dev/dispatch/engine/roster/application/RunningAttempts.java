@@ -96,7 +96,7 @@ final class RunningAttempts {
             case FINISHED -> lifecycle.finish(slot, entry, result, now);
             case GAVE_UP -> lifecycle.giveUp(slot, entry, result, now);
             case SKIPPED -> lifecycle.skip(slot, entry, result, now);
-            case POSTPONED -> lifecycle.postpone(slot, entry, result.next().at());
+            case POSTPONED -> lifecycle.postpone(slot, entry, result.next());
             default -> lifecycle.fail(slot, entry, result, now, mustSave);
         }
         if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {

@@ -305,10 +305,17 @@ final class WorkerLifecycle {
         }
     }
 
-    /** Forgets an attempt that its instance cannot run, and holds the turn. The turn keeps its deadline and its id. */
-    void postpone(int slot, WorkerEntry entry, long until) {
+    /**
+     * Forgets an attempt that its instance has not run, and holds the turn, which keeps its deadline and its id. If {@code next} comes from
+     * another schedule, it replaces the deadline instead.
+     */
+    void postpone(int slot, WorkerEntry entry, Deadline next) {
         abandon(slot, entry);
-        hold(slot, workers.entry(slot), entry.holds().forRestart(until));
+        if (next.schedule() == entry.schedule()) {
+            hold(slot, workers.entry(slot), entry.holds().forRestart(next.at()));
+        } else if (!entry.runs().addsTurn()) { // a call of run keeps the turn due
+            reschedule(slot, workers.entry(slot), next);
+        }
     }
 
     /** Replaces the state, and resets the backoff. Unless the new state is equal, the turn gets another id. */
