@@ -86,7 +86,7 @@ public final class Cron extends Timing {
 
     @Override
     long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
-        return next(lastDueAt, now);
+        return dueAt <= now && after(dueAt - 1) == dueAt ? dueAt : next(lastDueAt, now);
     }
 
     /** The first time after {@code millis}. Searches the periods between the zone's clock changes one by one. */

@@ -46,7 +46,7 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
     /** The next turn of a worker that was due at {@code dueAt}, and has got this schedule by an update. */
     abstract long nextAfterUpdate(long dueAt, long lastDueAt, long now);
 
-    /** Like {@link #nextAfterUpdate}, for a schedule that a deploy has changed. {@code dueAt} is in the future. */
+    /** Like {@link #nextAfterUpdate}, for a schedule that a deploy has changed. {@code dueAt} is in the future, unless a job has missed it. */
     abstract long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread);
 
     final boolean hasTypeOf(Deadline deadline) {
@@ -105,6 +105,13 @@ public abstract sealed class Timing permits Once, Never, At, Every, Cron {
         long planned = nextAfterUpdate(before.at(), lastDueAt, now);
         boolean isRequested = before.at() <= now && !before.isPlanned() && before.schedule() != Deadline.UNKNOWN;
         return new Deadline(isRequested ? Math.min(before.at(), planned) : planned, fingerprint, planned);
+    }
+
+    /** The deadline of a job that has missed a run. If a deploy has changed the schedule, the run stays only if it is also due by this schedule. */
+    public final Deadline afterMissedRun(Deadline missed, long lastDueAt, long now) {
+        return isScheduleOf(missed)
+                ? missed
+                : Deadline.planned(nextAfterDeploy(missed.at(), lastDueAt, now, 0), fingerprint);
     }
 
     /**

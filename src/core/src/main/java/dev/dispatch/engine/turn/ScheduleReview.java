@@ -85,13 +85,16 @@ final class ScheduleReview<S> {
         boolean isComplete = true;
         for (WorkerSnapshot worker : page) {
             WorkerEntry entry = WorkerEntry.of(worker);
-            if (isTurnPending(entry, worker.nextTurnAt(), now) || kind.isUnknownJob(worker.name())) {
+            boolean isMissed = entry.attempt() == null && isMissedRun(kind, entry, worker.nextTurnAt());
+            if ((!isMissed && isTurnPending(entry, worker.nextTurnAt(), now)) || kind.isUnknownJob(worker.name())) {
                 continue;
             }
             try {
                 Deadline before = entry.deadline(worker.nextTurnAt());
                 Timing timing = kind.timing(kind.read(worker).state());
-                Deadline next = afterDeploy(worker.name(), entry, worker.nextTurnAt(), timing, now);
+                Deadline next = isMissed
+                        ? timing.afterMissedRun(before, entry.lastDueAt(), now)
+                        : afterDeploy(worker.name(), entry, worker.nextTurnAt(), timing, now);
                 if (entry.isReceiving() && !next.equals(before)) {
                     isComplete = false; // the message applies the schedule only if it succeeds
                     continue;
@@ -121,6 +124,20 @@ final class ScheduleReview<S> {
         return isTurnPending(entry, nextTurnAt, now)
                 ? before
                 : timing.afterDeploy(before, entry.lastDueAt(), now, spread(name));
+    }
+
+    /**
+     * Whether a job has a planned run that was due before this instance started, and that nobody has tried or asked for. A later run does not
+     * count, because in a rolling deploy an old instance would drop the runs that the new version has planned.
+     */
+    static boolean isMissedRun(WorkerKind<?> kind, WorkerEntry entry, long dueAt) {
+        WorkerKind.Jobs jobs = kind.jobs();
+        return jobs != null
+                && entry.dueSince(dueAt) < jobs.startedAt()
+                && entry.deadline(dueAt).isPlanned()
+                && !entry.isFailing()
+                && entry.crashes() == 0
+                && !entry.runs().addsTurn();
     }
 
     /** Whether the scheduled turn is due, running or failing. The end of that turn asks for the schedule. */

@@ -63,9 +63,18 @@ final class ScheduledTask<S> implements TurnTask<S> {
 
     @Override
     public @Nullable Ending prepare(long now) {
-        return kind.isUnknownJob(worker.name())
-                ? new Ending(Outcome.POSTPONED, entry, now + UNKNOWN_JOB_MILLIS, "This instance does not have the job")
-                : null;
+        if (kind.isUnknownJob(worker.name())) {
+            return new Ending(
+                    Outcome.POSTPONED, entry, now + UNKNOWN_JOB_MILLIS, "This instance does not have the job");
+        }
+        // After a start, the turn usually comes before the review
+        if (ScheduleReview.isMissedRun(kind, entry, attemptDueAt)) {
+            Deadline next = kind.timing(kind.read(worker).state()).afterMissedRun(deadline, entry.lastDueAt(), now);
+            if (next.at() > deadline.at()) {
+                return new Ending(Outcome.POSTPONED, next, "The missed run belongs to a former schedule");
+            }
+        }
+        return null;
     }
 
     @Override

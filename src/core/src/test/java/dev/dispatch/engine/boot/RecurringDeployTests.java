@@ -60,6 +60,7 @@ class RecurringDeployTests {
 
     @ImportAutoConfiguration({WorkersAutoConfiguration.class, DeclaredTypeConfiguration.class})
     static class Application {
+        final AtomicBoolean hasSwept = new AtomicBoolean();
         final Queue<WorkerGaveUpEvent> events = new ConcurrentLinkedQueue<>();
 
         @Recurring(name = "report", every = "${report:100d}")
@@ -68,6 +69,11 @@ class RecurringDeployTests {
         @Recurring(name = "hanging", every = "${hanging:-}")
         void hang() throws InterruptedException {
             new CountDownLatch(1).await();
+        }
+
+        @Recurring(name = "sweep", cron = "${sweep:-}")
+        void sweep() {
+            hasSwept.set(true);
         }
 
         @EventListener
@@ -125,8 +131,24 @@ class RecurringDeployTests {
         await().until(() -> !events.isEmpty());
         assertThat(events.element().failure()).contains("dispatch.recurring.hanging.timeout");
         assertThat(log)
-                .contains("hanging.limit has no effect", "the jobs are hanging, report, and each has timeout")
+                .contains("hanging.limit has no effect", "the jobs are hanging, report, sweep, and each has timeout")
                 .doesNotContain("timeout has no effect");
+    }
+
+    @Test
+    void jobThatReturnsWithAnotherCronWaitsForItsNewTime() {
+        try (ConfigurableApplicationContext old = start(0, "--sweep=* * * * * *")) {
+            await().untilTrue(old.getBean(Application.class).hasSwept);
+        }
+        Instant missed = Instant.now().plusSeconds(1);
+        await().until(() -> Instant.now().isAfter(missed));
+
+        ConfigurableApplicationContext instance = start(0, "--sweep=0 0 0 29 2 *");
+
+        await().untilAsserted(() -> assertThat(
+                        jobs(instance).find("sweep").orElseThrow().nextTurn())
+                .isAfter(Instant.now()));
+        assertThat(instance.getBean(Application.class).hasSwept).isFalse();
     }
 
     private static long daysUntilReport(Workers<?> jobs) {

@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -111,6 +112,53 @@ class ScheduleReviewTests {
                 .containsExactly(
                         START.plus(ofDays(30)).plusSeconds(2),
                         START.plus(ofDays(30)).plusSeconds(4));
+    }
+
+    private void deployAsJob(Schedule next) {
+        schedule = () -> next;
+        ManualRoster<?> roster = (ManualRoster<?>) field(workers, "rosters");
+        WorkerKind<?> jobs = roster.kind()
+                .asRecurring(
+                        Map.of("Ada", roster.kind().settings()), workers.now().toEpochMilli());
+        new ScheduleReview<>(jobs, roster, workers::now).run(Set.of(0), THIS_INSTANCE, List.of(THIS_INSTANCE));
+    }
+
+    private void pauseForAnHour() {
+        workers.pause("Ada");
+        workers.pass(ofHours(1));
+    }
+
+    @Test
+    void pausedJobDropsTheRunThatItsFormerCronHasMissed() {
+        enlistAda(EVERY_TWO_SECONDS, Duration.ZERO);
+        pauseForAnHour();
+        deployAsJob(YEARLY);
+        workers.resume("Ada");
+        assertThat(nextTurn()).isEqualTo("2027-07-01T00:00:00Z");
+    }
+
+    @Test
+    void overdueJobKeepsTheRunThatACallerHasAskedFor() {
+        enlistAda(EVERY_TWO_SECONDS, Duration.ZERO);
+        pauseForAnHour();
+        workers.resume("Ada");
+        workers.run("Ada");
+        deployAsJob(YEARLY);
+        workers.pass(ofSeconds(1));
+        assertThat(turns).hasSize(1);
+    }
+
+    @Test
+    void failingJobKeepsItsRetry() {
+        work = turn -> {
+            throw new IllegalStateException("Status 503");
+        };
+        enlistAda(EVERY_TWO_SECONDS, ofSeconds(2));
+        pauseForAnHour();
+        deployAsJob(YEARLY);
+        workers.resume("Ada");
+        workers.pass(Duration.ZERO);
+        assertThat(turns).containsExactly(START.plusSeconds(2));
     }
 
     @Test
