@@ -257,6 +257,10 @@ public abstract class Roster {
                 .reduce(WorkerSelection.Count.NONE, WorkerSelection.Count::plus);
     }
 
+    public List<String> selectedNames(WorkerSelection selection) {
+        return selection.slots(workers).stream().map(slot -> workers.name[slot]).toList();
+    }
+
     /** Removes the selected workers, and returns how many. A repeated command changes nothing and returns the same. */
     public int terminate(UUID command, WorkerSelection selection, long now) {
         onCommand(now);
