@@ -79,8 +79,8 @@ export function messageList(list, kindName, name, refresh) {
     $("a", row).href = workerUrl(kindName, message.name);
     write($("a", row), message.name);
     write($("summary bdi", row), type);
-    write($("summary code", row), shortened(bodyText) || "The store is away, or has lost the body");
-    write($("pre", row), indented(bodyText));
+    write($("summary code", row), shortened(bodyText) || "(body unavailable)");
+    write($("pre", row), indented(bodyText) || "Could not read the body.\nThe store is away, or no longer has it.");
     write($(".key", row), idempotencyKey ? `Idempotency key: ${idempotencyKey}` : "");
     write($(".id", row), `Id: ${id}`);
     write($(".sent", row), ago(sentAt));

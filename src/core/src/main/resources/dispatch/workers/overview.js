@@ -68,7 +68,7 @@ export function showInstances({ instances, others, store }, refresh) {
     const button = $("button", row);
     write(button, verb);
     button.ariaLabel = `${verb} ${name}`;
-    button.hidden = !id || state === "LEAVING" || (instances.length === 1 && verb === "Drain");
+    button.hidden = !id || instance.callerOnly || state === "LEAVING" || (instances.length === 1 && verb === "Drain");
     // The second click of a double click could undo the first
     button.onclick = ({ detail }) => detail > 1 ? undefined : post(`instances/${id}/${verb.toLowerCase()}`, {}).then(
       () => report(`Started to ${verb.toLowerCase()} ${name}.`, "success"),
@@ -77,17 +77,19 @@ export function showInstances({ instances, others, store }, refresh) {
   });
 }
 
-function condition({ id, state, answers, startedAt, seenAt }) {
+function condition({ id, state, callerOnly, answers, startedAt, seenAt }) {
   if (!id) return ["Outside this cluster", "failure", `Split off, crashed or starting; seen ${ago(seenAt)}`];
   const started = startedAt && `started ${ago(startedAt)}`;
-  return answers ? [capital(state), state === "ACTIVE" ? "success" : "warning", started] : ["Does not answer", "failure", started];
+  if (!answers) return ["Does not answer", "failure", started];
+  if (callerOnly && state === "DRAINED") return ["Caller only", "success", started];
+  return [capital(state), state === "ACTIVE" ? "success" : "warning", started];
 }
 
 function saving(store) {
   if (!store) return ["–"];
   const { safe, unsaved, lagMillis, rejected, failure, outage, thinned } = store;
   const lag = unsaved ? `${number(unsaved)} unsaved, lag ${duration(lagMillis)}` : "no lag";
-  const note = [lag, thinned && "too many turns to save each second", rejected && `${count(rejected, "worker")} rejected`, failure].filter(Boolean).join("; ");
+  const note = [lag, thinned && "high load, so turns are saved up to 30 s late", rejected && `${count(rejected, "worker")} rejected`, failure].filter(Boolean).join("; ");
   // While a save hangs, nothing counts the unsaved changes
   if (outage) return ["Away", "failure", failure ? note : "does not answer"];
   return !safe ? ["Not safe", "failure", note] : failure ? ["Retrying", "warning", note] : ["Safe", "success", note];
