@@ -1,5 +1,5 @@
 // Runs, pauses, resumes and terminates workers, and says what came of it
-import { pathOf, post } from "./api.js";
+import { pathOf, post, queryOf } from "./api.js";
 import { $, enable, isEnabled, write } from "./dom.js";
 import { count, nounOf, retention } from "./texts.js";
 
@@ -41,7 +41,7 @@ export function act(kind, action, target) {
     let changed = 0;
     let skipped = 0;
     for (const body of target.bodies) {
-      const { workers, skippedPaused = 0 } = await post(`${pathOf(kind.name)}/${action}`, body);
+      const { workers, skippedPaused = 0 } = await post(`${pathOf(kind.name)}/${action}${queryOf({ atMost: target.atMost?.(action) })}`, body);
       changed += workers;
       skipped += skippedPaused;
     }
@@ -56,25 +56,21 @@ export function act(kind, action, target) {
     description: target.description,
     consequence: ends ? `${consequence}${messages} ${retention(kind)}` : target.alwaysAsks && consequence,
     subjects: `${nounOf(kind)}s`,
-    check: ends ? target.requireNoMore : undefined,
     send,
   });
 }
 
 /** Runs one action at a time. An action with a consequence asks first. `send` returns what it has done, and a warning that may be empty. */
-export async function perform({ verb, description, consequence, subjects, check, send }) {
+export async function perform({ verb, description, consequence, subjects, send }) {
   if (acting) return report("Another action is still under way.", "warning");
   if (consequence && !(await ask(`${verb} ${description}?`, consequence, verb))) return;
   acting = true;
   report("Working…");
-  let isSent = false;
   try {
-    await check?.();
-    isSent = true;
     const [done, warning] = await send();
     report(`${done} ${warning}`.trim(), warning ? "warning" : "success");
   } catch (problem) {
-    const doubt = isSent && (problem.status === 0 || problem.status >= 500) ? ` Some ${subjects} may have changed.` : "";
+    const doubt = problem.status === 0 || problem.status >= 500 ? ` Some ${subjects} may have changed.` : "";
     report(`Could not ${verb.toLowerCase()} ${description}. ${problem.message}${doubt}`, "failure");
   }
   acting = false;

@@ -1,10 +1,10 @@
 // The workers of a kind, living or ended: filters, search, order, pages and selection
 import { report, showActions } from "./actions.js";
-import { Problem, get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
+import { get, kindUrl, pathOf, queryOf, workerUrl } from "./api.js";
 import { $, $$, enable, isEnabled, reconcile, write } from "./dom.js";
 import { TONES, canHave, count, end, hasSkipped, nextTurn, nounOf, number, past, retention, summary, workersWith } from "./texts.js";
 
-const DEFAULTS = { status: "", cause: "", search: "", sort: "health,asc", page: "0", size: "50" };
+const DEFAULTS = { status: "", cause: "", search: "", state: "", sort: "health,asc", page: "0", size: "50" };
 const DEBOUNCE_MILLIS = 250;
 /** The most names that one call takes. */
 const MAX_NAMES = 500;
@@ -18,7 +18,12 @@ const CLAUSES = { "gave-up": "that gave up", "has-messages": "with messages" };
 /** The filter, order and page, which the URL keeps. */
 function view() {
   const query = new URLSearchParams(location.search);
-  return Object.fromEntries(Object.entries(DEFAULTS).map(([name, value]) => [name, query.get(name) ?? value]));
+  return Object.fromEntries(Object.entries(DEFAULTS).map(([name, value]) => [name, query.get(name)?.trim() ?? value]));
+}
+
+function showSearch() {
+  $("#search").value = view().search;
+  $("#search-state").value = view().state;
 }
 
 export function workerList(kindName, refresh) {
@@ -36,19 +41,19 @@ export function workerList(kindName, refresh) {
     refresh();
   }
 
-  async function load({ status, cause, search, sort, page, size }) {
+  async function load({ status, cause, search, state, sort, page, size }) {
     const path = pathOf(kindName);
     if (status !== "ended") {
-      const living = await get(path + queryOf({ status, cause, search, sort, page, size }));
-      if (living.page.totalElements || !search.trim() || status || cause) return living;
+      const living = await get(path + queryOf({ status, cause, search, state, sort, page, size }));
+      if (living.page.totalElements || !search || status || cause || state) return living;
     }
-    return { ...(await get(path + queryOf({ status: "ended", search, page, size }), ENDED_MILLIS)), ended: true };
+    return { ...(await get(path + queryOf({ status: "ended", search, state, page, size }), ENDED_MILLIS)), ended: true };
   }
 
-  function show(kind, { status, cause, search, sort }, { content, page, ended }) {
+  function show(kind, { status, cause, search, state, sort }, { content, page, ended }) {
     const lastPage = Math.max(0, page.totalPages - 1);
     if (page.number > lastPage) return go({ page: lastPage }, "replaceState");
-    const filter = { status, cause, search: search.trim() };
+    const filter = { status, cause, search, state };
     if (JSON.stringify(filter) !== JSON.stringify(shown.filter)) selected.clear();
     shown = { kind, filter, ended, total: page.totalElements, page: page.number };
     $("#list").hidden = false;
@@ -81,16 +86,18 @@ export function workerList(kindName, refresh) {
       const { status } = link.dataset;
       const workers = workersWith(kind, status);
       link.hidden = !canHave(kind, status);
-      link.href = urlWith({ status, cause: "", page: 0 });
+      link.href = urlWith({ status, cause: "", state: status === "ended" ? "" : filter.state, page: 0 });
       link.ariaCurrent = status === filter.status ? "true" : null;
       write($("span", link), workers === undefined ? "" : number(workers), workers && TONES[status]);
     }
     write($("#matching"), (ended && total >= MAX_ENDED ? "At least " : "") + description());
     write($("#scope"), !ended ? "" : filter.status ? retention(kind) : "No living worker matches.");
+    $("#search-state").disabled = filter.status === "ended";
     $("#search-ended").hidden = ended || !filter.search;
-    $("#search-ended").href = urlWith({ status: "ended", cause: "", page: 0 });
+    $("#search-ended").href = urlWith({ status: "ended", cause: "", state: "", page: 0 });
     let empty = "No workers yet. They appear here when the application enlists them.";
-    if (filter.status || filter.cause) empty = "No worker matches this filter.";
+    if (filter.state) empty = 'No living worker matches. States are searched as compact JSON, such as "customer":"Ada".';
+    else if (filter.status || filter.cause) empty = "No worker matches this filter.";
     else if (filter.search) empty = `No name contains “${filter.search}”. ${retention(kind)}`;
     write($("#empty"), total ? "" : empty);
   }
@@ -100,7 +107,8 @@ export function workerList(kindName, refresh) {
     const { kind, filter, ended, total } = shown;
     const status = ended ? "ended" : filter.status;
     const workers = CLAUSES[status] ? `${count(total, nounOf(kind))} ${CLAUSES[status]}` : count(total, `${status} ${nounOf(kind)}`.trim());
-    return workers + (filter.cause && !ended ? " with this cause" : "") + (filter.search && ` matching “${filter.search}”`);
+    const texts = (filter.search && ` matching “${filter.search}”`) + (filter.state && ` whose state contains “${filter.state}”`);
+    return workers + (filter.cause && !ended ? " with this cause" : "") + texts;
   }
 
   function updateRow(row, { name, state, job }) {
@@ -165,17 +173,14 @@ export function workerList(kindName, refresh) {
       allows: (action) => total > 0 && !(action === "terminate" && ["running", "has-messages"].includes(filter.status)),
       alwaysAsks: true,
       gaveUp: filter.status === "gave-up",
-      // An outage that begins while the dialog is open must not end all workers
-      async requireNoMore() {
-        const present = (filter.status || filter.cause) && (await get(pathOf(kindName) + queryOf({ ...filter, size: 1 }))).page.totalElements;
-        if (present > total) throw new Problem(409, `${number(present)} match by now.`);
-      },
+      // States change while the dialog is open, and an outage that begins then must not end all workers
+      atMost: (action) => (filter.state || (action === "terminate" && (filter.status || filter.cause)) ? total : undefined),
     };
   }
 
   function showUrl() {
     clearTimeout(debounce);
-    $("#search").value = view().search;
+    showSearch();
     refresh();
   }
 
@@ -205,9 +210,9 @@ export function workerList(kindName, refresh) {
     if (!field) return;
     go({ sort: `${field},${view().sort === `${field},asc` ? "desc" : "asc"}`, page: 0 });
   };
-  $("#search").oninput = () => {
+  $("[role=search]").oninput = () => {
     clearTimeout(debounce);
-    debounce = setTimeout(() => go({ search: $("#search").value, page: 0 }, "replaceState"), DEBOUNCE_MILLIS);
+    debounce = setTimeout(() => go({ search: $("#search").value, state: $("#search-state").value, page: 0 }, "replaceState"), DEBOUNCE_MILLIS);
   };
   $("[role=search]").onsubmit = (event) => event.preventDefault();
   $("#previous").onclick = ({ target }) => isEnabled(target) && go({ page: shown.page - 1 });
@@ -217,7 +222,7 @@ export function workerList(kindName, refresh) {
     go({ page: $("#page").valueAsNumber - 1 });
   };
   addEventListener("popstate", showUrl);
-  $("#search").value = view().search;
+  showSearch();
   $("#summary").append($("#actions"));
 
   return async (kind) => {
@@ -230,7 +235,7 @@ export function workerList(kindName, refresh) {
       // The URL was edited by hand
       return () => {
         report(`${problem.message} This is the default view.`, "failure");
-        $("#search").value = "";
+        $("[role=search]").reset();
         go(DEFAULTS, "replaceState");
       };
     }

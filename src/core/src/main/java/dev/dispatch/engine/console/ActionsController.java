@@ -29,7 +29,8 @@ import tools.jackson.databind.JsonNode;
 /** The API by which people change workers. Each change is logged. */
 record ActionsController(KindLookup kinds) {
     private static final int MAX_BODY_BYTES = 512 * 1_024;
-    private static final Set<String> CRITERIA = Set.of("search", "status", "cause");
+    private static final Set<String> CRITERIA = Set.of("search", "status", "cause", "state");
+    private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final Map<String, String> PAST_TENSE =
             Map.of("run", "ran", "pause", "paused", "resume", "resumed", "terminate", "terminated");
 
@@ -43,45 +44,69 @@ record ActionsController(KindLookup kinds) {
     ServerResponse terminate(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
         String name = Objects.requireNonNull(KindLookup.withName(request).get("name"));
-        if (change(request, kind, "terminate", WorkerSelection.named(List.of(WorkerName.withSpaces(name)))) == 0) {
+        WorkerSelection named = WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+        if (apply(request, kind, "terminate", named, UNLIMITED).workers() == 0) {
             throw KindLookup.noWorker(name);
         }
         return ServerResponse.noContent().build();
     }
 
     ServerResponse terminateAll(ServerRequest request) {
-        Map<String, String> parameters = Http.parameters(request, "search", "all");
+        Map<String, String> parameters = Http.parameters(request, "search", "all", "state");
         String search = PageRequest.search(parameters.getOrDefault("search", ""));
+        WorkerQuery.Filter filter = KindLookup.filter(null, null, parameters.getOrDefault("state", ""));
         Assert.isTrue(
-                parameters.getOrDefault("all", "false").equals(String.valueOf(search.isEmpty())),
-                "Set either search=… or all=true");
-        return Http.json(Map.of(
-                "terminated", change(request, kinds.of(request), "terminate", WorkerSelection.matching(search))));
+                parameters.getOrDefault("all", "false").equals(String.valueOf(search.isEmpty() && filter == null)),
+                "Set either search=… or all=true; state=… can narrow or replace the search");
+        WorkerSelection matching = new WorkerSelection(List.of(), search, Long.MAX_VALUE, filter);
+        Outcome outcome = apply(request, kinds.of(request), "terminate", matching, UNLIMITED);
+        return Http.json(Map.of("terminated", outcome.workers()));
     }
 
     ServerResponse applyAction(ServerRequest request) throws IOException {
-        Http.parameters(request);
+        int atMost = PageRequest.number(Http.parameters(request, "atMost"), "atMost", UNLIMITED);
+        Assert.isTrue(atMost >= 0, "atMost must be 0 or more, not " + atMost);
         KindClient<?> kind = kinds.of(request);
         WorkerSelection selection = selection(Http.body(request, MAX_BODY_BYTES));
-        String action = request.pathVariable("action");
+        return Http.json(apply(request, kind, request.pathVariable("action"), selection, atMost));
+    }
+
+    private static Outcome apply(
+            ServerRequest request, KindClient<?> kind, String action, WorkerSelection asked, int atMost) {
+        WorkerQuery.Filter filter = asked.filter();
+        boolean needsNames = atMost != UNLIMITED || (filter != null && filter.readsStates());
+        WorkerSelection selection = needsNames ? presentMatches(kind, asked, atMost) : asked;
         // Counted first, because the turns change which workers match
         int paused =
                 action.equals("run") ? kind.rosters().count(paused(selection)).workers() : 0;
         int selected = paused == 0 ? 0 : kind.rosters().count(selection).workers();
-        int changed = change(request, kind, action, selection);
-        return Http.json(new Outcome(changed, Math.max(0, Math.min(paused, selected - changed))));
+        int changed = change(request, kind, action, selection, AuditLog.describe(asked));
+        return new Outcome(changed, Math.max(0, Math.min(paused, selected - changed)));
+    }
+
+    /** Selects the workers that match now by name. Keeps the filter, to spare a worker that stops matching. */
+    private static WorkerSelection presentMatches(KindClient<?> kind, WorkerSelection selection, int atMost) {
+        List<String> names = new FindSelectedNames(selection).askEach(kind.rosters());
+        if (names.size() > atMost) {
+            throw new ResponseStatusException(HttpStatus.CONFLICT, names.size() + " match by now. Nothing was changed");
+        }
+        return new WorkerSelection(names, null, selection.enlistedUntil(), selection.filter());
     }
 
     /** The paused workers with the names or the search of a selection. A selection has only one filter, so its own is dropped. */
     private static WorkerSelection paused(WorkerSelection selection) {
         return new WorkerSelection(
-                selection.names(), selection.search(), selection.enlistedUntil(), KindLookup.filter("paused", null));
+                selection.names(),
+                selection.search(),
+                selection.enlistedUntil(),
+                KindLookup.filter("paused", null, ""));
     }
 
-    private static int change(ServerRequest request, KindClient<?> kind, String action, WorkerSelection selection) {
+    private static int change(
+            ServerRequest request, KindClient<?> kind, String action, WorkerSelection selection, String description) {
         UUID command = UUID.randomUUID();
         long now = System.currentTimeMillis();
-        String subject = kind.kind().name() + ": " + AuditLog.describe(selection);
+        String subject = kind.kind().name() + ": " + description;
         try {
             int changed = action.equals("terminate")
                     ? kind.rosters().terminate(command, selection, now)
@@ -171,13 +196,15 @@ record ActionsController(KindLookup kinds) {
         }
         String search = PageRequest.search(body.path("search").stringValue(""));
         WorkerQuery.Filter filter = KindLookup.filter(
-                body.path("status").stringValue(null), body.path("cause").stringValue(null));
+                body.path("status").stringValue(null),
+                body.path("cause").stringValue(null),
+                body.path("state").stringValue(""));
         boolean hasCriteria = CRITERIA.containsAll(body.propertyNames())
                 && body.valueStream().allMatch(JsonNode::isString)
                 && (filter != null || !search.isEmpty());
         Assert.isTrue(
                 hasCriteria || (body.size() == 1 && body.path("all").booleanValue(false)),
-                "The body must be one of {\"names\": [\"…\"]}, {\"search\": \"…\"} and {\"all\": true}; a search can have a status and a cause");
+                "The body must be one of {\"names\": [\"…\"]}, {\"search\": \"…\"} and {\"all\": true}; a search can have a status, a cause and a state");
         return new WorkerSelection(List.of(), search, Long.MAX_VALUE, filter);
     }
 }

@@ -32,9 +32,12 @@ final class AuditLog {
                     .collect(Collectors.joining("', '", "'", names.size() > LOGGED_NAMES ? "', …" : "'"));
         }
         return "all"
-                + (filter == null ? "" : " " + Http.text(filter.condition()))
+                + (filter == null || filter.condition() == WorkerQuery.Filter.Condition.ANY
+                        ? ""
+                        : " " + Http.text(filter.condition()))
                 + (filter == null || filter.cause() == 0 ? "" : " with the cause " + KindLookup.id(filter.cause()))
-                + (search.isEmpty() ? "" : " matching '" + search + "'");
+                + (search.isEmpty() ? "" : " matching '" + search + "'")
+                + (filter != null && filter.readsStates() ? " with a given text in their state" : "");
     }
 
     /** Logs a change, such as "paused 3 of mails", with the user and the address of the request. */

@@ -3,6 +3,7 @@ package dev.dispatch.engine.console;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.roster.WorkerQuery.Filter.Condition;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +28,8 @@ public record KindLookup(
         Supplier<Map<String, KindClient<?>>> all,
         Predicate<String> hasBean,
         Function<String, Map<Integer, String>> stranded) {
+    private static final int MAX_STATE_TEXT = 200;
+
     KindClient<?> of(ServerRequest request) {
         String kind = request.pathVariable("kind");
         KindClient<?> client = all.get().get(kind);
@@ -52,11 +55,16 @@ public record KindLookup(
         return new ResponseStatusException(HttpStatus.NOT_FOUND, "There is no worker '" + name + "'");
     }
 
-    /** Reads a {@code status} and a {@code cause}, which may be missing. Null for all workers. */
-    static WorkerQuery.@Nullable Filter filter(@Nullable String status, @Nullable String cause) {
-        if (status == null && cause == null) {
+    /** Reads the criteria that lists and actions share. Null for all workers. */
+    static WorkerQuery.@Nullable Filter filter(@Nullable String status, @Nullable String cause, String state) {
+        if (status == null && cause == null && state.isEmpty()) {
             return null;
         }
+        Assert.isTrue(state.isEmpty() || !state.isBlank(), "state must not be only spaces");
+        Assert.isTrue(
+                state.length() <= MAX_STATE_TEXT
+                        && StandardCharsets.UTF_8.newEncoder().canEncode(state),
+                "state must be a valid text of at most " + MAX_STATE_TEXT + " characters");
         Assert.isTrue(
                 status == null || status.matches("failing|running|overdue|paused|gave-up|has-messages"),
                 "status must be failing, running, overdue, paused, gave-up or has-messages, or ended in a list; not '"
@@ -65,12 +73,14 @@ public record KindLookup(
         Assert.isTrue(
                 cause == null || cause.matches("(?!0{16})[0-9a-f]{16}"),
                 "cause must be that of a group of failures, not '" + cause + "'");
+        Condition implied = cause == null ? Condition.ANY : Condition.FAILING;
         return new WorkerQuery.Filter(
                 status == null
-                        ? Condition.FAILING
+                        ? implied
                         : Condition.valueOf(status.toUpperCase(Locale.ROOT).replace('-', '_')),
                 cause == null ? 0 : HexFormat.fromHexDigitsToLong(cause),
-                System.currentTimeMillis());
+                System.currentTimeMillis(),
+                state);
     }
 
     /** Formats an id as hexadecimal text, because JavaScript rounds large numbers. */

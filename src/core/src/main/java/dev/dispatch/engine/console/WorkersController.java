@@ -34,17 +34,21 @@ record WorkersController(
 
     ServerResponse list(ServerRequest request) {
         KindClient<?> kind = kinds.of(request);
-        Map<String, String> parameters = Http.parameters(request, "page", "search", "size", "sort", "status", "cause");
+        Map<String, String> parameters =
+                Http.parameters(request, "page", "search", "size", "sort", "status", "cause", "state");
+        String state = parameters.getOrDefault("state", "");
         PageRequest page = PageRequest.of(parameters, WorkerEntry.SORT_KEYS, "Workers");
         if ("ended".equals(parameters.get("status"))) {
             Assert.isTrue(
                     !parameters.containsKey("sort") && !parameters.containsKey("cause"),
                     "Ended workers have no sort and no cause; the latest come first");
+            Assert.isTrue(state.isEmpty(), "Only living workers can be searched by state");
             Roster.Slice ended = new EndedWorkers(kind, store.get()).page(page);
             return json(
                     page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching());
         }
-        WorkerPage living = kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause")));
+        WorkerPage living =
+                kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause"), state));
         return json(page, resources(kind, living.content()), living.totalElements());
     }
 

@@ -40,6 +40,7 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
     private static final int DEEP = 1_000;
     private static final int PAUSE_FACTOR = 3;
     private static final Duration MAX_PAUSE = Duration.ofMillis(500);
+    private static final Duration MAX_ROSTER_PAUSE = Duration.ofMillis(25);
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     /** More would occupy the threads that refresh the pages of all viewers. */
@@ -85,7 +86,7 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
     private Part partByCenter(WorkerQuery query, long offset, int size) {
         Comparator<String> order = query.descending() ? Comparator.reverseOrder() : Comparator.naturalOrder();
         Map<String, Map<Integer, Slice>> slicesByCity = new TreeMap<>(order);
-        client.query(rosters.all(), new RosterQuery.SelectWorkers(query, 0))
+        ask(rosters.all(), query, new RosterQuery.SelectWorkers(query, 0))
                 .forEach((key, slice) -> slicesByCity
                         .computeIfAbsent(rosters.ownerName(key), instance -> new HashMap<>())
                         .put(key, slice));
@@ -111,14 +112,14 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
             return gather(keys, query, offset, size);
         }
         List<WorkerSnapshot> samples =
-                client.query(keys, new RosterQuery.SampleWorkers(query, SAMPLE_STEP)).values().stream()
+                ask(keys, query, new RosterQuery.SampleWorkers(query, SAMPLE_STEP)).values().stream()
                         .flatMap(sample -> sample.workers().stream())
                         .sorted(order(query))
                         .toList();
         for (last = Math.min(last, samples.size() - 1); last >= 0; last -= margin) {
             WorkerQuery rest = query.startingAfter(samples.get(last));
-            long skipped = sum(
-                    client.query(keys, new RosterQuery.SelectWorkers(rest, 0)).values(), Slice::skipped);
+            long skipped =
+                    sum(ask(keys, rest, new RosterQuery.SelectWorkers(rest, 0)).values(), Slice::skipped);
             if (skipped <= offset) {
                 return gather(keys, rest, offset - skipped, size);
             }
@@ -131,7 +132,7 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
         Map<Integer, Slice> slices = new HashMap<>();
         Set<Integer> incomplete = keys;
         for (int limit = likelyShare(needed, keys.size()); !incomplete.isEmpty(); limit *= 4) {
-            slices.putAll(client.query(incomplete, new RosterQuery.SelectWorkers(query, limit)));
+            slices.putAll(ask(incomplete, query, new RosterQuery.SelectWorkers(query, limit)));
             incomplete = incomplete(slices, query, needed);
         }
         List<LocatedWorker> workers = sorted(slices, query)
@@ -140,6 +141,32 @@ public record WorkerPager(Rosters rosters, RosterClient client, SortKeys<?> sort
                 .map(rosters::locate)
                 .toList();
         return new Part(workers, sum(slices.values(), Slice::matching));
+    }
+
+    private Map<Integer, Slice> ask(Set<Integer> keys, WorkerQuery query, RosterQuery<Slice> request) {
+        WorkerQuery.Filter filter = query.filter();
+        return filter != null && filter.readsStates()
+                ? queryWithPauses(client, keys, request)
+                : client.query(keys, request);
+    }
+
+    /**
+     * Asks one roster after the other, and pauses after each for as long as it took. Rosters share their partition
+     * thread, and a turn needs that thread several times. With the pauses, it waits for the search of about one roster.
+     */
+    public static <R> Map<Integer, R> queryWithPauses(RosterAccess rosters, Set<Integer> keys, RosterQuery<R> query) {
+        Map<Integer, R> answers = new HashMap<>();
+        for (int key : keys) {
+            long start = System.nanoTime();
+            answers.putAll(rosters.query(Set.of(key), query));
+            try {
+                NANOSECONDS.sleep(Math.min(System.nanoTime() - start, MAX_ROSTER_PAUSE.toNanos()));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw Rosters.leaving(e);
+            }
+        }
+        return answers;
     }
 
     /** Names are hashed to rosters: the share of one roster in ten thousand exceeds the mean by four deviations. */

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,9 +68,10 @@ final class RosterSearch {
     }
 
     private IntStream selected(int interval) {
+        IntPredicate matcher = query.matcher(workers);
         int slots = (workers.size() + interval - 1) / interval;
         return IntStream.range(0, slots).map(place -> place * interval).filter(slot -> {
-            if (!query.matches(workers, slot)) {
+            if (!matcher.test(slot)) {
                 return false;
             }
             matching++;

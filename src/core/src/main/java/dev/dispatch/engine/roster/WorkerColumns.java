@@ -2,6 +2,7 @@ package dev.dispatch.engine.roster;
 
 import dev.dispatch.engine.table.NameIndex;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 
 /**
@@ -43,7 +44,8 @@ public abstract class WorkerColumns {
     /** Drops the references of a slot that has become unused. */
     protected void clearState(int slot) {}
 
-    protected boolean matches(int slot, WorkerQuery.Filter filter) {
+    /** Returns a test of slots. */
+    protected IntPredicate matcher(WorkerQuery.Filter filter) {
         throw new UnsupportedOperationException("Only the workers of applications have filters");
     }
 

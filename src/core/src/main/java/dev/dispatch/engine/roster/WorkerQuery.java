@@ -1,6 +1,7 @@
 package dev.dispatch.engine.roster;
 
 import dev.dispatch.engine.history.FailureGroup;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +21,14 @@ public record WorkerQuery(
     private static final char LAST_ASCII = 0x7f;
 
     /**
-     * Selects the workers of an application that are in a condition at some time.
+     * Selects the workers of an application that are in a condition at some time, and have a text in their state.
      *
      * @param cause of a {@link FailureGroup} of the failing ones; 0 for all
+     * @param state part of the JSON of the state; empty for all
      */
-    public record Filter(Condition condition, long cause, long now) {
+    public record Filter(Condition condition, long cause, long now, String state) {
         public enum Condition {
+            ANY,
             FAILING,
             RUNNING,
             OVERDUE,
@@ -34,14 +37,20 @@ public record WorkerQuery(
             GAVE_UP,
             HAS_MESSAGES
         }
+
+        /** Whether this filter reads the states, which takes too long to ask all rosters at once. */
+        public boolean readsStates() {
+            return !state.isEmpty();
+        }
     }
 
     public WorkerQuery(String search, WorkerOrder order, boolean descending, @Nullable WorkerSnapshot after) {
         this(search, order, descending, after, null);
     }
 
-    boolean matches(WorkerColumns workers, int slot) {
-        return (filter == null || workers.matches(slot, filter)) && matches(workers.name[slot]);
+    IntPredicate matcher(WorkerColumns workers) {
+        IntPredicate byName = slot -> matches(workers.name[slot]);
+        return filter == null ? byName : byName.and(workers.matcher(filter));
     }
 
     public WorkerQuery startingAfter(WorkerSnapshot worker) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param names the selected names; empty if the workers are selected by a search
  * @param search part of the name, case-insensitive, empty for all workers; null if the workers are selected by name
  * @param enlistedUntil the latest enlistment that is included, in epoch milliseconds
- * @param filter narrows a search; null for none
+ * @param filter narrows the names or the search; null for none
  */
 public record WorkerSelection(
         List<String> names, @Nullable String search, long enlistedUntil, WorkerQuery.@Nullable Filter filter) {
@@ -72,8 +72,8 @@ public record WorkerSelection(
         IntStream slots = search == null
                 ? names.stream().mapToInt(workers::find).filter(slot -> slot != NameIndex.ABSENT)
                 : IntStream.range(0, workers.size()).filter(slot -> selected.test(workers.name[slot]));
-        return slots.filter(slot ->
-                        workers.enlistedAt[slot] <= enlistedUntil && (filter == null || workers.matches(slot, filter)))
+        return slots.filter(slot -> workers.enlistedAt[slot] <= enlistedUntil)
+                .filter(filter == null ? slot -> true : workers.matcher(filter))
                 .boxed()
                 .sorted(Comparator.reverseOrder())
                 .toList();

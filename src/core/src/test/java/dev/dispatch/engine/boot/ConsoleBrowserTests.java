@@ -266,6 +266,49 @@ class ConsoleBrowserTests {
     }
 
     @Test
+    void searchOfStatesActsOnNoMoreWorkersThanItShowed() {
+        Device wanted = new Device("Köln+1 🦸", 0);
+        enlist("Ada");
+        devices.enlist(Map.of("Bob", wanted, "Cid", wanted));
+        try (Browser browser = open("/workers/devices")) {
+            browser.find("#search-state").sendKeys("köln+1 ");
+            browser.awaitText("#matching", "2 workers whose state contains “köln+1”");
+            assertThat(browser.accessibilityProblems("#list")).isEmpty();
+            browser.click("[data-action=pause]");
+            devices.enlist("Dan", wanted);
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "3 match by now. Nothing was changed.");
+
+            browser.awaitText("[data-action=terminate]", "Terminate all 3 matching");
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#empty", "No living worker matches");
+            assertThat(devices.stream().map(Status::name)).containsExactly("Ada");
+
+            browser.click("#filters [data-status=ended]");
+            browser.awaitText("#ended", "Dan");
+            browser.find("#search-state:disabled:placeholder-shown");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void callerOnlyInstanceIsHealthyAndHasNoButton() {
+        try (Browser browser = open("")) {
+            browser.run("""
+                    const { fetch } = window;
+                    window.fetch = async (...request) => {
+                      const body = await (await fetch(...request)).json();
+                      body.instances?.push({ ...body.instances[0], id: "web", state: "DRAINED", share: 0, callerOnly: true });
+                      return Response.json(body);
+                    };""");
+
+            browser.awaitText("[data-name=web] .condition .success", "Caller only");
+            assertThat(browser.shows("[data-name=web] button")).isFalse();
+        }
+    }
+
+    @Test
     void operatorRetriesAndDiscardsMessagesAndJobs() {
         Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
         Wallets bank = application.getBean(Wallets.class);

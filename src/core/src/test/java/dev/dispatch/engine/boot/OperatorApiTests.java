@@ -308,6 +308,43 @@ class OperatorApiTests {
                 .isStrictlyEqualTo("{\"workers\": 0, \"skippedPaused\": 2}");
     }
 
+    @Test
+    void listAndActionsSelectTheSameWorkersByState(CapturedOutput log) {
+        Mail wanted = new Mail("draft", 4711, BigDecimal.ONE);
+        mails().enlist(Map.of("Ada", wanted, "Zoë", wanted, "Zoë 2", new Mail("draft"), "4711", new Mail("draft")));
+        mails().pause("4711");
+        String text = "\"Copies\":4711";
+
+        assertThat(names("state=%22Copies%22:4711")).containsExactly("Ada", "Zoë");
+        assertThat(names("state=4711&sort=instance")).containsExactlyInAnyOrder("Ada", "Zoë");
+        assertThat(names("state=4711&size=1&page=1")).containsExactly("Zoë");
+        assertThat(post("pause", Map.of("state", text, "search", "ë"))).hasBodyTextEqualTo("{\"workers\":1}");
+        assertThat(names("state=4711&status=paused")).containsExactly("Zoë");
+        assertThat(post("run", Map.of("state", text, "status", "paused")))
+                .hasBodyTextEqualTo("{\"workers\":0,\"skippedPaused\":1}");
+        assertThat(post("run", Map.of("state", "nowhere"))).hasBodyTextEqualTo("{\"workers\":0}");
+        assertThat(post("terminate?atMost=1", Map.of("state", text))).hasStatus(409);
+        assertThat(mvc().delete().uri(MAILS + "?state=4711").principal(() -> "ada"))
+                .hasBodyTextEqualTo("{\"terminated\":2}");
+
+        assertThat(names("state=")).containsExactly("4711", "Zoë 2");
+        assertThat(log.getAll())
+                .contains("terminated 2 of mails: all with a given text in their state")
+                .doesNotContain(text);
+    }
+
+    @Test
+    void stateThatCannotNarrowASelectionIsRefused() {
+        for (Object state : List.of("", " ", 7, "x".repeat(201))) {
+            assertThat(post("terminate", Map.of("state", state))).hasStatus(400);
+        }
+        assertThat(post("terminate", Map.of("state", "x", "all", true))).hasStatus(400);
+        assertThat(post("terminate", Map.of("state", "x", "names", List.of("Ada"))))
+                .hasStatus(400);
+        assertThat(mvc().delete().uri(MAILS + "?state=").principal(() -> "ada")).hasStatus(400);
+        assertThat(call(MAILS + "?state=x&status=ended")).hasStatus(400);
+    }
+
     private void fail(String step, String... names) {
         for (String name : names) {
             mails().enlist(name, new Mail(step));

@@ -11,6 +11,7 @@ import dev.dispatch.engine.roster.WorkerQuery;
 import dev.dispatch.engine.table.DeadlineIndex;
 import java.util.BitSet;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -107,9 +108,19 @@ final class EntryColumns extends WorkerColumns {
     }
 
     @Override
-    protected boolean matches(int slot, WorkerQuery.Filter filter) {
+    protected IntPredicate matcher(WorkerQuery.Filter filter) {
+        IntPredicate inCondition = slot -> isInCondition(slot, filter);
+        if (!filter.readsStates()) {
+            return inCondition;
+        }
+        TextPattern text = new TextPattern(filter.state());
+        return inCondition.and(slot -> text.occursIn(entry(slot).state()));
+    }
+
+    private boolean isInCondition(int slot, WorkerQuery.Filter filter) {
         WorkerEntry entry = entryIfUnpacked(slot);
         return switch (filter.condition()) {
+            case ANY -> true;
             case OVERDUE -> isOverdue(slot, filter.now());
             case RUNNING -> entry != null && entry.attempt() != null;
             case PAUSED -> entry != null && entry.paused();
