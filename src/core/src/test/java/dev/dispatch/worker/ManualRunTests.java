@@ -72,6 +72,24 @@ class ManualRunTests {
     }
 
     @Test
+    void runOfATurnThatIsDueAnywayOutlastsAnUpdate() {
+        failingAttempts = 0;
+        workers.run("Ada");
+        workers.put("Ada", "asleep");
+        workers.pass(ofHours(1));
+        assertThat(ids).hasSize(1);
+    }
+
+    @Test
+    void requestedRetryOutlastsAnUpdate() {
+        workers.pass(Duration.ZERO);
+        workers.run("Ada");
+        workers.update("Ada", state -> "asleep");
+        workers.pass(Duration.ZERO);
+        assertThat(ids).hasSize(2);
+    }
+
+    @Test
     void runBetweenAttemptsOnlyBringsTheRetryForward() {
         failingAttempts = 1;
         workers.pass(Duration.ZERO);

@@ -167,6 +167,33 @@ class MessageTests {
     }
 
     @Test
+    void requestedRunOutlastsMessagesThatMoveTheTurn() {
+        notebook.actions.put("n", turn -> turn.next(DAY));
+        transactions.executeWithoutResult(status -> {
+            notes.onCommit().send("Ada", new Note("n"));
+            notes.onCommit().send("Ada", new Note("n"));
+            notes.onCommit().run("Ada");
+        });
+        assertThat(read("Ada")).isEqualTo("nn.");
+
+        send("Ada", "n");
+        assertThat(read("Ada")).isEqualTo("nn.n");
+    }
+
+    @Test
+    void turnThatARunHasAddedOutlastsAMessageThatMovesTheTurn() {
+        notebook.actions.put("n", turn -> turn.next(DAY));
+        notebook.actions.put(".", turn -> {
+            notebook.actions.remove(".");
+            notes.onCommit().send("Ada", new Note("n"));
+            notes.run("Ada");
+        });
+        notes.enlist("Ada", "");
+        notes.run("Ada");
+        assertThat(read("Ada")).isEqualTo(".n.");
+    }
+
+    @Test
     void messagesAfterFinishAreForAnUnknownName() {
         notebook.actions.put("f", Turn::finish);
         notes.enlist("?Bob", "");

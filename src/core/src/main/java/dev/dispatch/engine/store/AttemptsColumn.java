@@ -19,9 +19,10 @@ record AttemptsColumn(
         int crashes,
         @Nullable Attempt running,
         @Nullable History history) {
-    private static final Pattern HEAD = Pattern.compile("(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})\n)?"
-            + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
-            + "(RUNNING\t(?<host>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
+    private static final Pattern HEAD =
+            Pattern.compile("(RUN\t(?<addsTurn>true|false)\t(?<retries>\\d{1,9})(?<isDue>\tDUE)?\n)?"
+                    + "(CRASHES\t(?<crashes>\\d{1,9})\n)?"
+                    + "(RUNNING\t(?<host>.*)\t(?<dueAt>-?\\d+)\t(?<since>-?\\d+)\t(?<isReceiving>true|false)\n)?");
 
     static AttemptsColumn read(@Nullable String text) {
         String lines = Objects.toString(text, "");
@@ -30,7 +31,10 @@ record AttemptsColumn(
         ManualRuns runs = head.group("addsTurn") == null
                 ? ManualRuns.NONE
                 : new ManualRuns(
-                        Boolean.parseBoolean(head.group("addsTurn")), false, Integer.parseInt(head.group("retries")));
+                        head.group("isDue") != null,
+                        Boolean.parseBoolean(head.group("addsTurn")),
+                        false,
+                        Integer.parseInt(head.group("retries")));
         Attempt running = head.group("host") == null
                 ? null
                 : Attempt.stored(
@@ -44,7 +48,9 @@ record AttemptsColumn(
 
     @Nullable
     String write() {
-        String head = (runs.equals(ManualRuns.NONE) ? "" : line("RUN", runs.addsTurn(), runs.earlyRetries()))
+        String head = (runs.equals(ManualRuns.NONE)
+                        ? ""
+                        : line("RUN", runs.addsTurn(), runs.earlyRetries() + (runs.isDue() ? "\tDUE" : "")))
                 + (crashes == 0 ? "" : line("CRASHES", crashes))
                 + (running == null
                         ? ""

@@ -434,7 +434,7 @@ class WorkerTableTests {
                 NOW,
                 3,
                 TurnHolds.NONE,
-                new ManualRuns(true, false, 2),
+                new ManualRuns(true, true, false, 2),
                 false,
                 0,
                 failure,

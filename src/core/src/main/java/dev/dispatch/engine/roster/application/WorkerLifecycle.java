@@ -190,7 +190,7 @@ final class WorkerLifecycle {
         next.lastDueAt = entry.isReceiving()
                 ? entry.lastDueAt()
                 : entry.turnDueAt(entry.runningAttempt().dueAt());
-        next.runs = ManualRuns.NONE;
+        next.runs = entry.runs().afterTurn();
         next.failure = Failure.resolved(entry.failure());
         next.setSchedule(result.next());
         transition(Event.COMPLETE, slot, entry, next.build(), dueAt);
@@ -205,10 +205,11 @@ final class WorkerLifecycle {
     void fail(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
         EntryBuilder next = afterResult(entry, result, now);
         next.failure = Failure.ofRunningAttempt(entry, result.failure(), result.cause(), now);
+        next.runs = entry.runs().afterAttempt();
         long retryAt = result.next().at();
         if (entry.runs().retriesAtOnce()) {
             retryAt = Math.min(now, retryAt);
-            next.runs = entry.runs().withEarlyRetry();
+            next.runs = next.runs.withEarlyRetry();
         }
         transition(Event.FAIL, slot, entry, next.build(), retryAt);
         changes.attemptEnded(slot, entry, mustSave);
@@ -220,7 +221,7 @@ final class WorkerLifecycle {
         Failure failure = lastFailure(entry, result, now);
         next.failure = failure;
         next.paused = true;
-        next.runs = entry.runs().afterUpdate(true);
+        next.runs = entry.runs().afterAttempt().afterUpdate(true);
         transition(Event.GIVE_UP, slot, entry, next.build(), failure.dueAt());
         changes.save(slot);
     }
@@ -231,7 +232,7 @@ final class WorkerLifecycle {
         Failure failure = lastFailure(entry, result, now);
         next.failure = Failure.resolved(failure);
         next.lastDueAt = failure.dueAt();
-        next.runs = ManualRuns.NONE;
+        next.runs = entry.runs().afterTurn();
         next.setSchedule(result.next());
         transition(
                 Event.SKIP,
@@ -259,10 +260,7 @@ final class WorkerLifecycle {
         long dueAt = workers.nextTurnAt[slot];
         long dueBefore = entry.runningAttempt().dueAt();
         if (result.outcome() == TurnResult.Outcome.COMPLETED && !result.next().equals(entry.deadline(dueBefore))) {
-            boolean wasRunRequested = dueAt != dueBefore || entry.runs().addsTurn();
-            dueAt = wasRunRequested
-                    ? Math.min(now, result.next().at())
-                    : result.next().at();
+            dueAt = entry.runs().dueAt(dueAt, result.next().at(), now);
             next.edit = result.next().schedule() == entry.schedule() ? entry.edit() : entry.checksumWith(next.state);
             next.failure = Failure.resolved(entry.failure());
             next.runs = entry.runs().afterUpdate(result.next().at() <= now);
@@ -327,7 +325,7 @@ final class WorkerLifecycle {
         next.runs = entry.runs().afterUpdate(deadline.at() <= now);
         next.failure = Failure.resolved(entry.failure());
         next.setSchedule(deadline);
-        long dueAt = entry.runs().addsTurn() ? Math.min(now, deadline.at()) : deadline.at();
+        long dueAt = entry.runs().dueAt(workers.nextTurnAt[slot], deadline.at(), now);
         transition(Event.UPDATE, slot, entry, next.build(), dueAt);
         changes.stateReplaced(slot);
     }
@@ -346,9 +344,10 @@ final class WorkerLifecycle {
         long dueAt = workers.nextTurnAt[slot];
         if (Phase.of(entry) == RUNNING && !entry.isReceiving()) {
             next.runs = entry.runs().duringAttempt();
-        } else if (now < dueAt) {
-            dueAt = now;
-            next.runs = entry.isFailing() ? entry.runs().withEarlyRetry() : entry.runs();
+        } else {
+            boolean isEarlyRetry = entry.isFailing() && now < dueAt;
+            next.runs = (isEarlyRetry ? entry.runs().withEarlyRetry() : entry.runs()).betweenAttempts();
+            dueAt = Math.min(now, dueAt);
         }
         transition(Event.RUN_NOW, slot, entry, next.build(), dueAt);
         changes.save(slot);
