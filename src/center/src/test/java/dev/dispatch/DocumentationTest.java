@@ -170,6 +170,7 @@ class DocumentationTest {
                 Map.of("dispatch.enabled", "true", "dispatch.web.role", "DISPATCH", "dispatch.web.local", "false"));
         settings.put("dispatch.web.trace-url", "");
         settings.put("dispatch.recurring-kind", "recurring");
+        settings.put("dispatch.caller-only", "false");
         // The former names have a table of their own
         settings.put("dispatch.instance-name", settings.remove("dispatch.city"));
         settings.put("dispatch.cluster.minimum-instances", settings.remove("dispatch.cluster.minimum-centers"));

@@ -55,7 +55,8 @@ public interface Workers<S> {
 
     /**
      * Sends a message, waits until it is handled, and returns the state after it. The message gets one attempt. If its
-     * {@linkplain WorkerMessage#idempotencyKey key} is a repeat, this method returns the present state. It refuses the same messages as {@link #send}.
+     * {@linkplain WorkerMessage#idempotencyKey key} is a repeat, this method returns the present state, or the last state of an ended worker.
+     * It refuses the same messages as {@link #send}.
      *
      * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
      *

@@ -14,6 +14,8 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -280,6 +282,34 @@ class MessageTests {
         assertThat(read("Ada")).isEqualTo("absent");
         notes.pass(DAY);
         assertThat(notes.call("Ada", note)).isEqualTo("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Ada", "?Ada"})
+    void repeatForAnEndedWorkerIsDroppedInEachWayOfSending(String name) {
+        Note payment = new Note("f", "key");
+        notebook.actions.put("f", Turn::finish);
+        notebook.actions.put("r", turn -> notes.afterTurn(turn).send(name, payment));
+        notes.enlist(name, "a");
+        notes.send(name, payment);
+        notes.send(name, payment);
+        assertThat(notes.call(name, payment)).as("already in the mailbox").isEqualTo("af");
+
+        notes.send(name, payment);
+        transactions.executeWithoutResult(status -> notes.onCommit().send(name, payment));
+        assertThat(notes.find(name)).isEmpty();
+        notes.call("Bob", new Note("r"));
+
+        assertThat(notes.call(name, payment)).isEqualTo("af");
+        assertThat(deadLetters()).isEmpty();
+    }
+
+    @Test
+    void terminateDropsAWaitingRepeat() {
+        notes.call("Ada", new Note("a", "key"));
+        notes.send("Ada", new Note("a", "key"));
+        notes.terminate("Ada");
+        assertThat(deadLetters()).isEmpty();
     }
 
     @Test

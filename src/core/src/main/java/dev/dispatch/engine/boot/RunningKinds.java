@@ -123,7 +123,7 @@ final class RunningKinds {
                 .map(Running::client)
                 .filter(client -> client.kind().name().equals(kind))
                 .findAny()
-                .map(client -> new FollowUpDelivery.Kind(client.kind(), client.rosters()))
+                .map(client -> new FollowUpDelivery.Kind(client.kind(), client.rosters(), client::checkKey))
                 .orElse(null);
     }
 

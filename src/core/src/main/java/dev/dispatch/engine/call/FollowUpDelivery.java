@@ -1,9 +1,12 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.mailbox.KeyCheck;
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.registry.RosterAccess;
 import dev.dispatch.engine.registry.protocol.FollowUpCommand;
 import dev.dispatch.engine.registry.protocol.FollowUpCommand.Batch;
 import dev.dispatch.engine.registry.protocol.FollowUpCommand.Batches;
+import dev.dispatch.engine.registry.protocol.MessageCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the follow-ups of a roster without a store to their targets, and then removes them from that roster. Each target gets its follow-ups in order, and
  * deduplicates them by their receipts. So a new owner can repeat a delivery, even while the former owner still runs it. Thread-safe.
+ *
+ * <p>With a store, a round instead checks the keys of the messages that ended workers have left.
  *
  * @param kinds returns null for a kind that this instance does not know yet
  */
@@ -39,7 +45,7 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /** A kind whose workers make or get follow-ups. */
-    public record Kind(WorkerKind<?> definition, RosterAccess rosters) {}
+    public record Kind(WorkerKind<?> definition, RosterAccess rosters, KeyChecker keys) {}
 
     /** The result of a round. */
     public enum Progress {
@@ -57,10 +63,18 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
      * @throws WorkersUnavailableException if the source does not answer
      */
     public Progress deliver(RosterId source) {
-        RosterAccess rosters =
-                Objects.requireNonNull(kinds.apply(source.kind())).rosters();
+        Kind kind = Objects.requireNonNull(kinds.apply(source.kind()));
+        RosterAccess rosters = kind.rosters();
         int key = source.key();
         Batches batches = rosters.query(Set.of(key), new FollowUpCommand.Find()).get(key);
+        if (batches != null && !batches.unchecked().isEmpty()) {
+            List<UUID> ids = batches.unchecked().stream().map(Message::id).toList();
+            List<KeyCheck> checks = batches.unchecked().stream()
+                    .map(each -> kind.keys().check(each, 0))
+                    .toList();
+            rosters.sum(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
+            return Progress.ADVANCED;
+        }
         if (batches == null || batches.all().isEmpty()) {
             return Progress.DONE;
         }

@@ -2,6 +2,8 @@ package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.Instances;
 import dev.dispatch.engine.history.FailureGroup;
+import dev.dispatch.engine.mailbox.KeyCheck;
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.OutboxWriter;
 import dev.dispatch.engine.pool.CallerLimit;
@@ -21,11 +23,13 @@ import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.RosterNews;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.store.StoreReader;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +64,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
     /** Creates a client whose calls fail until {@link #open}. */
     public KindClient(WorkerKind<S> kind, InstantSource clock) {
         this.kind = kind;
-        this.workers = new KindWorkers<>(kind, rosters, rosters, clock);
+        this.workers = new KindWorkers<>(kind, rosters, rosters, this::checkKey, clock);
     }
 
     /** Accepts calls from now on. */
@@ -119,6 +123,29 @@ public final class KindClient<S> implements OutboxRelay.Kind {
                 .store()
                 .map(store -> store.reader().findBodies(messages))
                 .orElse(Map.of());
+    }
+
+    /** See {@link KeyChecker#check}. */
+    public KeyCheck checkKey(Message message, long keptSince) {
+        WorkerStore store = Objects.requireNonNull(context).store().orElse(null);
+        String name = message.name();
+        try {
+            if (store == null
+                    || !store.keys()
+                            .contains(
+                                    kind.name(), name, Objects.requireNonNull(message.key()), workers.clock.millis())) {
+                return new KeyCheck(false, null, keptSince);
+            }
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(
+                    "Cannot check the idempotency key for '%s' (%s): %s".formatted(name, kind.name(), e.getMessage()),
+                    e);
+        }
+        Optional<WorkerSnapshot> ended = message.caller() == null
+                ? Optional.empty()
+                : store.reader().findEnded(kind.name(), rosters.key(name), name, keptSince);
+        return new KeyCheck(
+                true, ended.map(last -> WorkerEntry.of(last).state()).orElse(null), keptSince);
     }
 
     /** See {@link StateUpdater#edit}. */

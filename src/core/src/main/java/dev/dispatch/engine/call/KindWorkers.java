@@ -33,8 +33,14 @@ public class KindWorkers<S> implements Workers<S> {
     final MessageSender<S> sender;
     final KindOnCommit<S> onCommit;
 
-    @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
+    /** Creates workers without a store. */
     public KindWorkers(WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, InstantSource clock) {
+        this(kind, rosters, replies, KeyChecker.WITHOUT_STORE, clock);
+    }
+
+    @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
+    public KindWorkers(
+            WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, KeyChecker keys, InstantSource clock) {
         this.rosters = rosters;
         this.clock = clock;
         this.rollbacks = new RollbackWarnings(kind.name());
@@ -42,7 +48,7 @@ public class KindWorkers<S> implements Workers<S> {
         this.encoder = new WorkerEncoder<>(kind);
         this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
         this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, clock);
-        this.sender = new MessageSender<>(encoder, rosters, replies, clock);
+        this.sender = new MessageSender<>(encoder, rosters, replies, keys, clock);
         this.onCommit = new KindOnCommit<>(this);
     }
 

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.outbox.CurrentTransaction;
@@ -15,13 +16,20 @@ import dev.dispatch.worker.MailboxFullException;
 import dev.dispatch.worker.MessageFailedException;
 import dev.dispatch.worker.UnreadableStateException;
 import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
 import java.util.NoSuchElementException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Puts messages into the mailboxes of one kind. Thread-safe. */
-record MessageSender<S>(WorkerEncoder<S> encoder, RosterAccess rosters, ReplySource replies, InstantSource clock) {
+record MessageSender<S>(
+        WorkerEncoder<S> encoder, RosterAccess rosters, ReplySource replies, KeyChecker keys, InstantSource clock) {
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     void send(String name, WorkerMessage<S> message) {
         deliver(encoder.newMessage(name, message, clock.millis(), null));
@@ -50,7 +58,18 @@ record MessageSender<S>(WorkerEncoder<S> encoder, RosterAccess rosters, ReplySou
 
     /** Delivers a message whose sender has committed, and so cannot be refused. The sender has reserved the memory. */
     void forward(Message message, @Nullable NewWorker initial) {
-        rosters.change(message.name(), new MessageCommand.Forward(message, initial, clock.millis()));
+        KeyCheck key = KeyCheck.NONE;
+        if (message.key() != null) {
+            if (offer(message, null, key) == SendResult.ACCEPTED) {
+                return;
+            }
+            try {
+                key = keys.check(message, 0);
+            } catch (WorkersUnavailableException e) {
+                log.debug("A committed message for {} has no place to wait; sending it unchecked", message.name(), e);
+            }
+        }
+        rosters.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
     }
 
     private void requireFreeToWait() {
@@ -66,11 +85,17 @@ record MessageSender<S>(WorkerEncoder<S> encoder, RosterAccess rosters, ReplySou
         }
     }
 
-    /** Most workers exist, so the initial state is computed and sent only when the roster asks for it. */
+    /** Most workers exist, so the stored key and the initial state are fetched only when the roster has no worker. */
     private void deliver(Message message) {
         WorkerKind<S> kind = encoder.kind();
         rosters.reserve(message.heapBytes());
-        SendResult result = offer(message, null);
+        KeyCheck key = new KeyCheck(
+                false, null, clock.millis() - kind.settings().keepEnded().toMillis());
+        SendResult result = offer(message, null, key);
+        if (result == SendResult.NO_WORKER && message.key() != null) {
+            key = keys.check(message, key.keptSince());
+            result = key.isStored() ? offer(message, null, key) : result;
+        }
         if (result == SendResult.NO_WORKER) {
             NewWorker initial = encoder.initialWorker(message.name(), clock.millis());
             if (initial == null) {
@@ -79,7 +104,7 @@ record MessageSender<S>(WorkerEncoder<S> encoder, RosterAccess rosters, ReplySou
                                 .formatted(message.name(), kind.name()));
             }
             rosters.reserve(WorkerRoster.heapBytes(initial.name(), initial.state()));
-            result = offer(message, initial);
+            result = offer(message, initial, key);
         }
         if (result == SendResult.FULL) {
             throw new MailboxFullException("The mailbox of '%s' is full; dispatch.workers.%s.max-messages allows %d"
@@ -87,9 +112,9 @@ record MessageSender<S>(WorkerEncoder<S> encoder, RosterAccess rosters, ReplySou
         }
     }
 
-    private SendResult offer(Message message, @Nullable NewWorker initial) {
+    private SendResult offer(Message message, @Nullable NewWorker initial, KeyCheck key) {
         int limit = encoder.kind().settings().maxMessages();
-        MessageCommand send = new MessageCommand.Send(UUID.randomUUID(), message, initial, limit, clock.millis());
+        MessageCommand send = new MessageCommand.Send(UUID.randomUUID(), message, initial, key, limit, clock.millis());
         return SendResult.values()[rosters.change(message.name(), send)];
     }
 }

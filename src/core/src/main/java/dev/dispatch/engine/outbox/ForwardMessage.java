@@ -1,5 +1,6 @@
 package dev.dispatch.engine.outbox;
 
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.application.MessageHandler;
@@ -12,13 +13,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isTerminated whether a later row terminates the worker. A message that does not fit then becomes a dead letter at once
  */
-public record ForwardMessage(Message message, @Nullable NewWorker initial, int limit, boolean isTerminated, long now)
+public record ForwardMessage(
+        Message message, @Nullable NewWorker initial, KeyCheck key, int limit, boolean isTerminated, long now)
         implements WorkerCommand<Integer> {
 
     @Override
     public Integer run(WorkerRoster roster) {
-        boolean isTaken = roster.messages().forward(message, initial, limit, now);
-        if (!isTaken && isTerminated) {
+        boolean isTaken = roster.messages().forward(message, initial, key, limit, now);
+        if (!isTaken && isTerminated && !roster.messages().dropRepeat(message, null, key, now)) {
             roster.messages().giveUp(message, MessageHandler.TERMINATED, now);
         }
         return isTaken || isTerminated ? 1 : 0;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.outbox;
 
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.registry.protocol.RosterQuery;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
 import dev.dispatch.engine.roster.OutboxReceipt;
@@ -86,7 +87,14 @@ public final class OutboxRelay implements Relay {
         }
     }
 
+    /** Looks up the idempotency keys of a page. */
+    public interface KeyReader {
+        /** Returns those rows whose keys the store has. Each row must have a message with a key. */
+        Set<OutboxReceipt> findRepeats(List<PendingRow> rows, long now);
+    }
+
     private final PageReader pages;
+    private final KeyReader keys;
     private final Map<String, Kind> kinds;
     private final InstantSource clock;
     private final RowCommands commands = new RowCommands();
@@ -100,12 +108,13 @@ public final class OutboxRelay implements Relay {
     private volatile boolean isBusy;
 
     /** {@code kinds} may grow later. */
-    public OutboxRelay(OutboxTable table, Map<String, Kind> kinds, InstantSource clock) {
-        this(new OutboxCursor(table, clock), kinds, clock);
+    public OutboxRelay(OutboxTable table, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
+        this(new OutboxCursor(table, clock), keys, kinds, clock);
     }
 
-    public OutboxRelay(PageReader pages, Map<String, Kind> kinds, InstantSource clock) {
+    public OutboxRelay(PageReader pages, KeyReader keys, Map<String, Kind> kinds, InstantSource clock) {
         this.pages = pages;
+        this.keys = keys;
         this.kinds = kinds;
         this.clock = clock;
     }
@@ -145,11 +154,12 @@ public final class OutboxRelay implements Relay {
 
         Map<WorkerId, WorkerRows> workers = dueRows(page);
         Map<WorkerId, WorkerRows> rest = new LinkedHashMap<>(workers);
+        Set<OutboxReceipt> repeats = findRepeats(page, workers.keySet());
         while (!rest.isEmpty()) {
             rest.keySet()
                     .removeIf(worker -> !writable.contains(worker.roster())
                             || !kind(worker.roster()).isWritable());
-            applyNextRows(rest, loaded, requests);
+            applyNextRows(rest, repeats, loaded, requests);
             rest.values().removeIf(rows -> !rows.hasNext());
         }
         long now = clock.millis();
@@ -192,8 +202,20 @@ public final class OutboxRelay implements Relay {
         return due;
     }
 
+    /** A roster refuses the rows if it is saved after this query, so no key can slip from the roster to the store unseen. */
+    private Set<OutboxReceipt> findRepeats(OutboxPage page, Set<WorkerId> due) {
+        List<PendingRow> withKeys = page.rows().stream()
+                .filter(row -> row.message() != null && row.message().key() != null && due.contains(row.workerId()))
+                .toList();
+        return withKeys.isEmpty() ? Set.of() : keys.findRepeats(withKeys, clock.millis());
+    }
+
     /** Sends one command to each roster, with the {@linkplain WorkerRows#next next rows} of its workers. */
-    private void applyNextRows(Map<WorkerId, WorkerRows> workers, Map<RosterId, Mark> loaded, RosterRequests requests) {
+    private void applyNextRows(
+            Map<WorkerId, WorkerRows> workers,
+            Set<OutboxReceipt> repeats,
+            Map<RosterId, Mark> loaded,
+            RosterRequests requests) {
         Map<WorkerId, WorkerLookupResult> present = findReplaced(workers, requests);
         long now = clock.millis();
         Map<RosterId, List<ApplyOutbox.Change>> changes = new TreeMap<>();
@@ -203,7 +225,8 @@ public final class OutboxRelay implements Relay {
             List<ApplyOutbox.Change> ofRoster = changes.computeIfAbsent(worker.roster(), id -> new ArrayList<>());
             OutboxReceipt previous = rows.previous();
             for (PendingRow row : rows.next()) {
-                ofRoster.add(commands.change(kind(worker.roster()), row, previous, replaced, now));
+                KeyCheck key = repeats.contains(row.receipt()) ? KeyCheck.STORED : KeyCheck.NONE;
+                ofRoster.add(commands.change(kind(worker.roster()), row, previous, replaced, key, now));
                 previous = row.receipt();
             }
         });

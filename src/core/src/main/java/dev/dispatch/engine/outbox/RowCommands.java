@@ -1,5 +1,6 @@
 package dev.dispatch.engine.outbox;
 
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.registry.protocol.RosterCommand;
 import dev.dispatch.engine.registry.protocol.WorkerCommand;
@@ -36,6 +37,7 @@ final class RowCommands {
             PendingRow row,
             @Nullable OutboxReceipt previous,
             @Nullable WorkerSnapshot replaced,
+            KeyCheck key,
             long now) {
         boolean isMessage = row.is(OutboxRow.Operation.SEND);
         if (!row.isTerminated() && !kind.reserve(growth(row, replaced))) {
@@ -48,7 +50,7 @@ final class RowCommands {
         int success = replaced == null ? 1 : WorkerRoster.UpdateResult.MADE.ordinal();
         int expected = isMessage || row.is(OutboxRow.Operation.PUT) ? success : ApplyOutbox.ANY;
         return new ApplyOutbox.Change(
-                row.receipt(), previous, command(kind, row, replaced, now), expected, isMessage, row.isFollowed());
+                row.receipt(), previous, command(kind, row, replaced, key, now), expected, isMessage, row.isFollowed());
     }
 
     private static long growth(PendingRow row, @Nullable WorkerSnapshot replaced) {
@@ -62,7 +64,7 @@ final class RowCommands {
 
     /** Null if this instance cannot apply the row. */
     private @Nullable RosterCommand<Integer> command(
-            OutboxRelay.Kind kind, PendingRow row, @Nullable WorkerSnapshot replaced, long now) {
+            OutboxRelay.Kind kind, PendingRow row, @Nullable WorkerSnapshot replaced, KeyCheck key, long now) {
         Optional<OutboxRow.Operation> operation = OutboxRow.Operation.named(row.operation());
         if (operation.isEmpty()) {
             if (unknownOperations.add(row.operation())) {
@@ -82,13 +84,13 @@ final class RowCommands {
                 replaced != null
                         ? kind.replacement(replaced, row.worker())
                         : new WorkerCommand.EnlistWorkers(id, NewWorkers.of(List.of(row.worker())), row.enlistAt());
-            case SEND -> forward(kind, row, now);
+            case SEND -> forward(kind, row, key, now);
             case RUN -> new WorkerCommand.ControlWorkers(id, named, WorkerRoster.Control.RUN, now);
             case TERMINATE -> new RosterCommand.Terminate(id, named, now);
         };
     }
 
-    private @Nullable ForwardMessage forward(OutboxRelay.Kind kind, PendingRow row, long now) {
+    private @Nullable ForwardMessage forward(OutboxRelay.Kind kind, PendingRow row, KeyCheck key, long now) {
         Message message = row.message();
         if (message == null) {
             if (damaged.size() < MAX_LOGGED && damaged.add(row.receipt())) {
@@ -104,6 +106,6 @@ final class RowCommands {
         // letter
         int limit = row.isTerminated() && !kind.reserve(message.heapBytes()) ? 0 : kind.maxMessages();
         return new ForwardMessage(
-                message, row.worker().state().length == 0 ? null : row.worker(), limit, row.isTerminated(), now);
+                message, row.worker().state().length == 0 ? null : row.worker(), key, limit, row.isTerminated(), now);
     }
 }

@@ -1,6 +1,10 @@
 package dev.dispatch.engine.store;
 
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.UsedKey;
+import dev.dispatch.engine.outbox.OutboxRelay;
+import dev.dispatch.engine.outbox.PendingRow;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.sql.Database;
 import dev.dispatch.engine.sql.Upsert;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +14,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +48,21 @@ final class KeyTable {
             key.name(),
             EscapedText.escape(key.key()),
             key.expiresAt()
+        };
+    }
+
+    static OutboxRelay.KeyReader readerForRelay(Database database) {
+        return (rows, now) -> {
+            Map<OutboxReceipt, Id> ids = new HashMap<>();
+            for (PendingRow row : rows) {
+                Message message = Objects.requireNonNull(row.message());
+                ids.put(
+                        row.receipt(),
+                        Id.of(row.roster().kind(), message.name(), Objects.requireNonNull(message.key())));
+            }
+            Map<Id, Long> expiries = findExpiries(database, List.copyOf(ids.values()));
+            ids.values().removeIf(id -> expiries.getOrDefault(id, now) <= now);
+            return ids.keySet();
         };
     }
 

@@ -193,7 +193,11 @@ public final class WorkerStore {
 
     /** Begins to apply the rows of the outbox. Each type of store has such rows, because saves write the follow-ups of turns there. */
     public void startRelay(Map<String, OutboxRelay.Kind> kinds) {
-        loop.setRelay(new OutboxRelay(new OutboxTable(connections.saves()), kinds, InstantSource.system()));
+        loop.setRelay(new OutboxRelay(
+                new OutboxTable(connections.saves()),
+                KeyTable.readerForRelay(connections.saves()),
+                kinds,
+                InstantSource.system()));
     }
 
     /** The file, URL or database, for messages. */

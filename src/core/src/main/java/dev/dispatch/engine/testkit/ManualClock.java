@@ -1,6 +1,7 @@
 package dev.dispatch.engine.testkit;
 
 import dev.dispatch.engine.call.FollowUpDelivery;
+import dev.dispatch.engine.call.KeyChecker;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.schedule.Timing;
@@ -37,7 +38,7 @@ public final class ManualClock {
         return rosters.stream()
                 .filter(roster -> roster.kind().name().equals(name))
                 .findAny()
-                .map(roster -> new FollowUpDelivery.Kind(roster.kind(), roster))
+                .map(roster -> new FollowUpDelivery.Kind(roster.kind(), roster, KeyChecker.WITHOUT_STORE))
                 .orElse(null);
     }
 

@@ -29,6 +29,7 @@ import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,11 @@ class MessagesInClusterTests {
     private static final String STORE = "--dispatch.store.type=application";
     private static final List<String> NAMES =
             IntStream.range(0, 6).mapToObj(number -> "Ada " + number).toList();
+
+    /** The second has no initial state. */
+    private static final List<String> ORDERS = List.of("Order", "?Order");
+
+    private static final Append PAYMENT = new Append("paid ", "payment");
 
     sealed interface Edit extends WorkerMessage<String> {}
 
@@ -97,6 +103,9 @@ class MessagesInClusterTests {
                     blocked.release();
                     unblocked.join();
                 }
+                case "finish" -> turn.finish();
+                case "repeat key" ->
+                    ORDERS.forEach(name -> texts(instance).afterTurn(turn).send(name, PAYMENT));
                 case "put" -> {
                     texts(instance).afterTurn(turn).put("Replaced", "new");
                     texts(instance).afterTurn(turn).enlist("Free", "new");
@@ -110,8 +119,8 @@ class MessagesInClusterTests {
         }
 
         @Override
-        public String initial(String name) {
-            return "";
+        public @Nullable String initial(String name) {
+            return name.startsWith("?") ? null : "";
         }
     }
 
@@ -230,6 +239,59 @@ class MessagesInClusterTests {
         NAMES.forEach(name -> copies(last).resume("Copy of " + name));
         awaitTextsAndCopies(last, "abcdefg");
         assertThat(texts(last).call("Bob", new Append("repeat", "key"))).isEqualTo("abcd");
+    }
+
+    @Test
+    void repeatOfAStoredKeyLeavesAnEndedWorkerAlone() {
+        var first = start("first", STORE);
+        Workers<String> before = texts(first);
+        for (String name : ORDERS) {
+            before.enlist(name, "");
+            before.call(name, PAYMENT);
+            before.send(name, new Append("block"));
+            before.send(name, new Append("finish"));
+        }
+        before.send("?Order", PAYMENT);
+        var call = CompletableFuture.supplyAsync(() -> before.call("?Order", PAYMENT), threads);
+        var lost = CompletableFuture.supplyAsync(() -> before.call("?Order", new Append("late", "new key")), threads);
+        awaitRows("dispatch_messages", 7);
+        unblocked.complete(true);
+        assertThat(call.join()).isEqualTo("paid blockfinish");
+        assertThatThrownBy(lost::join).hasMessageContaining("The worker has finished");
+        awaitRows("dispatch_messages", 0);
+        first.close();
+
+        // A roster loads only the workers that have ended within the last hour
+        jdbc.update("UPDATE dispatch_workers SET ended_at = ended_at - 7200000");
+        String select = "SELECT name, enlisted_at, ended_at FROM dispatch_workers WHERE finished = 1 ORDER BY name";
+        var records = jdbc.queryForList(select);
+        Workers<String> texts = texts(start("last", STORE));
+        texts.call("Bob", new Append("repeat key"));
+        awaitRows("dispatch_outbox", 0);
+        for (String name : ORDERS) {
+            texts.send(name, PAYMENT);
+            texts.onCommit().send(name, PAYMENT);
+            new TransactionTemplate(new DataSourceTransactionManager(database))
+                    .executeWithoutResult(status -> texts.onCommit().send(name, PAYMENT));
+            assertThat(texts.call(name, PAYMENT)).isEqualTo("paid blockfinish");
+        }
+        awaitRows("dispatch_outbox", 0);
+        awaitRows("dispatch_messages", 0);
+        assertThat(jdbc.queryForList(select)).hasSize(2).isEqualTo(records);
+
+        jdbc.update("DELETE FROM dispatch_workers WHERE finished = 1");
+        assertThat(texts.call("Order", PAYMENT)).isEmpty();
+        assertThatThrownBy(() -> texts.call("?Order", PAYMENT)).isInstanceOf(NoSuchElementException.class);
+
+        isAway = true;
+        assertThatThrownBy(() -> texts.send("Order", PAYMENT))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageContaining("Cannot check the idempotency key");
+    }
+
+    private void awaitRows(String table, int count) {
+        await().untilAsserted(() ->
+                assertThat(jdbc.queryForList("SELECT name FROM " + table)).hasSize(count));
     }
 
     private void assertCallsReachBothOwners(ConfigurableApplicationContext caller) {

@@ -47,7 +47,9 @@ class FollowUpDeliveryTests {
     private final Workers<Integer> counters = new KindWorkers<>(target.kind(), target, target, clock::now);
     private final RosterAccess source = mock();
     private final FollowUpDelivery delivery = new FollowUpDelivery(
-            kind -> new FollowUpDelivery.Kind(target.kind(), kind.equals(SOURCE.kind()) ? source : target), clock::now);
+            kind -> new FollowUpDelivery.Kind(
+                    target.kind(), kind.equals(SOURCE.kind()) ? source : target, KeyChecker.WITHOUT_STORE),
+            clock::now);
 
     FollowUpDeliveryTests() {
         counters.enlist("Ada", 0);
@@ -60,7 +62,8 @@ class FollowUpDeliveryTests {
                 null,
                 target.kind().newMessage("Ada", new Tick(), 0, null));
         var batch = new FollowUpCommand.Batch(List.of(new FollowUp(UUID.randomUUID(), "Bob", row)), false);
-        when(source.query(any(), any())).thenReturn(Map.of(SOURCE.key(), new FollowUpCommand.Batches(List.of(batch))));
+        when(source.query(any(), any()))
+                .thenReturn(Map.of(SOURCE.key(), new FollowUpCommand.Batches(List.of(batch), List.of())));
     }
 
     private int countAfterAnHour() {

@@ -76,7 +76,10 @@ class OutboxRelayTests {
 
     private static OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {
         return new OutboxRelay(
-                (rosters, backoff) -> OutboxPage.of(page), Map.of(ROSTER.kind(), kind), InstantSource.system());
+                (rosters, backoff) -> OutboxPage.of(page),
+                (rows, now) -> Set.of(),
+                Map.of(ROSTER.kind(), kind),
+                InstantSource.system());
     }
 
     private static PendingRow row(String name, int id, boolean isFollowed) {

@@ -47,7 +47,10 @@ final class RelayedRoster implements OutboxRelay.Kind {
         this.table = table;
         this.maxMessages = maxMessages;
         this.relay = new OutboxRelay(
-                new OutboxTable(table.database()), Map.of(SITES.kind(), this), () -> Instant.ofEpochMilli(now));
+                new OutboxTable(table.database()),
+                KeyTable.readerForRelay(table.database()),
+                Map.of(SITES.kind(), this),
+                () -> Instant.ofEpochMilli(now));
         when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
         when(requests.submit(any(), any(), anyLong())).then(call -> {
             if (call.<Set<RosterId>>getArgument(0).isEmpty()) {

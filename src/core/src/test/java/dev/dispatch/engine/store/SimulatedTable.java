@@ -3,6 +3,7 @@ package dev.dispatch.engine.store;
 import dev.dispatch.engine.outbox.OutboxPage;
 import dev.dispatch.engine.outbox.OutboxRelay;
 import dev.dispatch.engine.outbox.PendingRow;
+import dev.dispatch.engine.roster.OutboxReceipt;
 import dev.dispatch.engine.roster.RosterId;
 import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.roster.application.Mark;
@@ -14,6 +15,7 @@ import dev.dispatch.engine.sql.WaitListener;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -40,7 +42,22 @@ public abstract class SimulatedTable implements FencedTable {
     }
 
     public OutboxRelay relay(Map<String, OutboxRelay.Kind> kinds, InstantSource clock) {
-        return new OutboxRelay((rosters, backoff) -> OutboxPage.of(read(rows -> rows.outboxOf(rosters))), kinds, clock);
+        return new OutboxRelay(
+                (rosters, backoff) -> OutboxPage.of(read(rows -> rows.outboxOf(rosters))),
+                this::findRepeats,
+                kinds,
+                clock);
+    }
+
+    private Set<OutboxReceipt> findRepeats(List<PendingRow> page, long now) {
+        return read(rows -> page.stream()
+                .filter(row -> rows.mail.hasKey(
+                        row.receipt().name(),
+                        Objects.requireNonNull(
+                                Objects.requireNonNull(row.message()).key()),
+                        now))
+                .map(PendingRow::receipt)
+                .collect(Collectors.toSet()));
     }
 
     @Override

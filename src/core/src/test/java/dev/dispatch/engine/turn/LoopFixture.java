@@ -11,6 +11,7 @@ import dev.dispatch.engine.cluster.Gate;
 import dev.dispatch.engine.cluster.Instance;
 import dev.dispatch.engine.cluster.Permit;
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.mailbox.StoredKeys;
@@ -199,7 +200,7 @@ final class LoopFixture {
     }
 
     void send(Message message) {
-        roster.messages().send(message, kind().initialWorker(message.name(), now), 1_000, now);
+        roster.messages().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
     }
 
     WorkerSnapshot ada() {

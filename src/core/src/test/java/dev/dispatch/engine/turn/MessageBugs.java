@@ -35,6 +35,7 @@ record MessageBugs(WorkerSimulation world) {
                 isForgotten ? world.newId() : send.command(),
                 send.message(),
                 send.initial(),
+                send.key(),
                 world.bug == PlantedBug.SEND_IGNORES_LIMIT ? Integer.MAX_VALUE : send.limit(),
                 send.now());
     }

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 
 /** Where each message is at one moment, either in the store or in the rosters of the owners. */
 final class MessageCensus {
@@ -23,6 +24,9 @@ final class MessageCensus {
     }
 
     final List<Journal.Step> steps = new ArrayList<>();
+
+    /** The dead letters that still wait for the check of their keys. */
+    final Set<UUID> unchecked = new HashSet<>();
 
     private final WorkerSimulation world;
     private final Map<SimulatedMessage, List<Place>> places = new HashMap<>();
@@ -49,6 +53,7 @@ final class MessageCensus {
             if (roster != null) {
                 MessageHandler.Snapshot mail = roster.extras().mail();
                 census.add(replica.journal);
+                mail.unchecked().forEach(message -> census.unchecked.add(message.id()));
                 mail.messages().forEach(census::add);
                 mail.followUps().forEach(followUp -> census.add(followUp.row()));
             }

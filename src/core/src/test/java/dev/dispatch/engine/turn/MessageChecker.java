@@ -98,10 +98,14 @@ final class MessageChecker {
 
     /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */
     void checkKept(MessageCommand.Send send, SimulatedReplica backup) {
+        boolean isRepeat = send.key().isStored()
+                || backup.journal.handled().anyMatch(world.senders.find(send.message())::sharesKeyWith);
         world.require(
                 Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE,
-                Objects.requireNonNull(backup.roster()).extras().mail().messages().stream()
-                        .anyMatch(each -> each.id().equals(send.message().id())),
+                isRepeat
+                        || Objects.requireNonNull(backup.roster()).extras().mail().messages().stream()
+                                .anyMatch(
+                                        each -> each.id().equals(send.message().id())),
                 () -> world.senders.find(send.message()));
     }
 
@@ -182,7 +186,7 @@ final class MessageChecker {
                                 SimulatedWorkers.describe(world.find(message.target.name())));
             }
         }
-        return null;
+        return census.unchecked.isEmpty() ? null : "unchecked keys of " + census.unchecked;
     }
 
     /** There must be no {@link #backlog}. */

@@ -10,6 +10,8 @@ import dev.dispatch.engine.call.KindWorkers;
 import dev.dispatch.engine.call.ReplyWaiter;
 import dev.dispatch.engine.cluster.Meters;
 import dev.dispatch.engine.cluster.Permit;
+import dev.dispatch.engine.mailbox.KeyCheck;
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.pool.CallerLimit;
 import dev.dispatch.engine.registry.ClusterMonitor;
 import dev.dispatch.engine.registry.DurableCallClient;
@@ -18,8 +20,10 @@ import dev.dispatch.engine.registry.RosterClient;
 import dev.dispatch.engine.registry.protocol.Acknowledgments;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import dev.dispatch.engine.sql.StoreException;
 import dev.dispatch.engine.turn.SimulatedWorkers.State;
 import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -147,7 +151,9 @@ final class SimulatedInstance {
 
     private FollowUpForwarder forwarder() {
         return new FollowUpForwarder(
-                new FollowUpDelivery(name -> new FollowUpDelivery.Kind(kind, new SimulatedAccess(world, this)), clock),
+                new FollowUpDelivery(
+                        name -> new FollowUpDelivery.Kind(kind, new SimulatedAccess(world, this), this::checkKey),
+                        clock),
                 (round, delay) -> spawn(delay.toMillis(), round),
                 world::handle);
     }
@@ -159,7 +165,20 @@ final class SimulatedInstance {
                 kind,
                 rosters,
                 new ReplyWaiter(rosters, client, acknowledgments, clock, () -> new SimulatedAnswer<>(this)),
+                this::checkKey,
                 clock);
+    }
+
+    /** The rosters of a simulation keep their ended workers, so the store need not tell the last state. */
+    private KeyCheck checkKey(Message message, long keptSince) {
+        try {
+            boolean isStored = store != null
+                    && store.contains(
+                            kind.name(), message.name(), Objects.requireNonNull(message.key()), clock.millis());
+            return new KeyCheck(isStored, null, keptSince);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(SimulatedSenders.UNCHECKED, e);
+        }
     }
 
     SimulatedStore store() {

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /** Sends messages in all four ways, and pauses, updates and terminates their receivers meanwhile. */
 final class SimulatedSenders {
 
+    /** A key for an absent worker needs the store, so the message is refused during an outage. */
+    static final String UNCHECKED = "Cannot check the key";
+
     private static final int THREADS = 3;
     private static final int BURST = 50;
 
@@ -146,8 +149,12 @@ final class SimulatedSenders {
             message.answer = Answer.REFUSED;
         } catch (WorkersUnavailableException e) {
             text = e.toString();
-            message.answer = text.endsWith(Gate.REFUSED) ? Answer.REFUSED : Answer.UNKNOWN;
-            world.require(Invariant.CALL_SUCCEEDS, !mustSucceed || instance.isLeaving, () -> message + ": " + e);
+            boolean isUnchecked = text.endsWith(UNCHECKED) && !world.hasRecovered;
+            message.answer = text.endsWith(Gate.REFUSED) || isUnchecked ? Answer.REFUSED : Answer.UNKNOWN;
+            world.require(
+                    Invariant.CALL_SUCCEEDS,
+                    !mustSucceed || isUnchecked || instance.isLeaving,
+                    () -> message + ": " + e);
         }
         message.wasInOutage = world.outageReportedAt >= beganAt;
         world.log("%s has sent %s %s", instance, message, Objects.requireNonNullElse(message.returned, text));

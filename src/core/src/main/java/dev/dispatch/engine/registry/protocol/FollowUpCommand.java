@@ -1,10 +1,13 @@
 package dev.dispatch.engine.registry.protocol;
 
+import dev.dispatch.engine.mailbox.KeyCheck;
+import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.roster.Roster;
 import dev.dispatch.engine.roster.WorkerSelection;
 import dev.dispatch.engine.roster.application.FollowUp;
 import dev.dispatch.engine.roster.application.FollowUpQueue;
 import dev.dispatch.engine.roster.application.FollowUpReceipts;
+import dev.dispatch.engine.roster.application.MessageHandler;
 import dev.dispatch.engine.roster.application.NewWorkers;
 import dev.dispatch.engine.roster.application.OutboxRow;
 import dev.dispatch.engine.roster.application.OutboxRow.Operation;
@@ -41,17 +44,20 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         }
     }
 
-    record Batches(List<Batch> all) {}
+    record Batches(List<Batch> all, List<Message> unchecked) {}
 
-    /** Asks the source for one batch for each target. */
+    /** Asks the source for one batch for each target, and for its first {@linkplain MessageHandler#unchecked unchecked} messages. */
     record Find() implements RosterQuery<Batches> {
 
         @Override
         public Batches run(Roster roster) {
-            FollowUpQueue queue = ((WorkerRoster) roster).messages().followUps();
-            return new Batches(queue.firstOfEachTarget(Batch.MAX_SIZE)
-                    .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
-                    .toList());
+            MessageHandler messages = ((WorkerRoster) roster).messages();
+            FollowUpQueue queue = messages.followUps();
+            return new Batches(
+                    queue.firstOfEachTarget(Batch.MAX_SIZE)
+                            .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
+                            .toList(),
+                    messages.unchecked().limit(Batch.MAX_SIZE).toList());
         }
     }
 
@@ -119,7 +125,8 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
             WorkerSelection target = WorkerSelection.named(List.of(row.name()));
             switch (row.operation()) {
                 case SEND -> {
-                    return roster.messages().forward(Objects.requireNonNull(row.message()), row.worker(), limit, now);
+                    return roster.messages()
+                            .forward(Objects.requireNonNull(row.message()), row.worker(), KeyCheck.NONE, limit, now);
                 }
                 case PUT -> {
                     if (roster.find(row.name()) != null) {

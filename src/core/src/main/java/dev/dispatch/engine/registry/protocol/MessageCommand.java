@@ -1,5 +1,7 @@
 package dev.dispatch.engine.registry.protocol;
 
+import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.roster.Roster;
@@ -8,19 +10,21 @@ import dev.dispatch.engine.roster.application.MessageHandler;
 import dev.dispatch.engine.roster.application.NewWorker;
 import dev.dispatch.engine.roster.application.WorkerEntry;
 import dev.dispatch.engine.roster.application.WorkerRoster;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The commands and queries of senders of messages. */
 public interface MessageCommand extends WorkerCommand<Integer> {
 
     /** Answers the ordinal of the result of {@link MessageHandler#send}. A refusal is remembered too, so a late copy cannot overturn it. */
-    record Send(UUID command, Message message, @Nullable NewWorker initial, int limit, long now)
+    record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
             implements MessageCommand {
         @Override
         public Send at(long ownerTime) {
-            return new Send(command, message, initial, limit, ownerTime);
+            return new Send(command, message, initial, key, limit, ownerTime);
         }
 
         @Override
@@ -29,7 +33,7 @@ public interface MessageCommand extends WorkerCommand<Integer> {
                     .once(
                             command,
                             () -> roster.messages()
-                                    .send(message, initial, limit, now)
+                                    .send(message, initial, key, limit, now)
                                     .ordinal());
         }
 
@@ -50,17 +54,20 @@ public interface MessageCommand extends WorkerCommand<Integer> {
 
         @Override
         public RosterCommand<Integer> forBackups(Integer answer) {
-            return isConflict(answer) ? new Refuse(command, answer, now) : new Accept(command, message, initial, now);
+            return isConflict(answer)
+                    ? new Refuse(command, answer, now)
+                    : new Accept(command, message, initial, key, now);
         }
     }
 
     /** Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or no worker, and drop the message. */
-    record Accept(UUID command, Message message, @Nullable NewWorker initial, long now) implements MessageCommand {
+    record Accept(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, long now)
+            implements MessageCommand {
 
         @Override
         public Integer run(WorkerRoster roster) {
             return roster.processedCommands().once(command, () -> {
-                roster.messages().forward(message, initial, Integer.MAX_VALUE, now);
+                roster.messages().forward(message, initial, key, Integer.MAX_VALUE, now);
                 return MessageHandler.SendResult.ACCEPTED.ordinal();
             });
         }
@@ -76,10 +83,10 @@ public interface MessageCommand extends WorkerCommand<Integer> {
     }
 
     /** Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see {@link MessageHandler#forward}. */
-    record Forward(Message message, @Nullable NewWorker initial, long now) implements MessageCommand {
+    record Forward(Message message, @Nullable NewWorker initial, KeyCheck key, long now) implements MessageCommand {
         @Override
         public Forward at(long ownerTime) {
-            return new Forward(message, initial, ownerTime);
+            return new Forward(message, initial, key, ownerTime);
         }
 
         @Override
@@ -87,12 +94,28 @@ public interface MessageCommand extends WorkerCommand<Integer> {
             return roster.processedCommands()
                     .once(
                             message.id(),
-                            () -> roster.messages().forward(message, initial, Integer.MAX_VALUE, now) ? 1 : 0);
+                            () -> roster.messages().forward(message, initial, key, Integer.MAX_VALUE, now) ? 1 : 0);
         }
 
         @Override
         public Predicate<String> affectedNames() {
             return message.name()::equals;
+        }
+    }
+
+    /** Brings one check for each of these messages; see {@link MessageHandler#settle}. */
+    record Settle(List<UUID> messages, List<KeyCheck> keys, long now) implements MessageCommand {
+        @Override
+        public Settle at(long ownerTime) {
+            return new Settle(messages, keys, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            for (int i = 0; i < messages.size(); i++) {
+                roster.messages().settle(messages.get(i), keys.get(i), now);
+            }
+            return messages.size();
         }
     }
 
@@ -123,9 +146,10 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         @Override
         public CallProgress run(Roster roster) {
             WorkerRoster workers = (WorkerRoster) roster;
-            boolean isWaiting = workers.mailOperations().mailbox(name).stream()
-                    .anyMatch(
-                            each -> each.id().equals(message) && each.message().caller() != null);
+            boolean isWaiting = Stream.concat(
+                            workers.mailOperations().mailbox(name).stream().map(Envelope::message),
+                            workers.messages().unchecked())
+                    .anyMatch(each -> each.id().equals(message) && each.caller() != null);
             WorkerSnapshot worker = roster.find(name);
             boolean isPaused = worker != null
                     && WorkerEntry.of(worker).paused()

@@ -7,6 +7,7 @@ import dev.dispatch.engine.history.FailureGroup;
 import dev.dispatch.engine.history.History;
 import dev.dispatch.engine.history.RosterOverview;
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.RemovedMessage;
@@ -97,6 +98,8 @@ public final class ProtocolTypes {
                 recordType("dispatch.send", MessageCommand.Send.class),
                 recordType("dispatch.accept-send", MessageCommand.Accept.class),
                 recordType("dispatch.refuse-send", MessageCommand.Refuse.class),
+                recordType("dispatch.key-check", KeyCheck.class),
+                recordType("dispatch.settle", MessageCommand.Settle.class),
                 recordType("dispatch.claim-reply", MessageCommand.ClaimReply.class),
                 recordType("dispatch.find-reply", MessageCommand.FindReply.class),
                 recordType("dispatch.call-progress", MessageCommand.CallProgress.class),

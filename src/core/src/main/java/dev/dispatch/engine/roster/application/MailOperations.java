@@ -107,7 +107,7 @@ public final class MailOperations {
             return false;
         }
         messages.remove(envelope);
-        messages.reply(envelope, 0, null, "An operator has discarded the message", now);
+        messages.reply(envelope.message(), 0, null, "An operator has discarded the message", now);
         if (envelope.status() == Envelope.Status.CREATING) {
             messages.undoCreation(workers.find(name), now);
         }

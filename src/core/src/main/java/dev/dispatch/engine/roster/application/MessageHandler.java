@@ -1,6 +1,7 @@
 package dev.dispatch.engine.roster.application;
 
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.MailChange;
 import dev.dispatch.engine.mailbox.Mailboxes;
 import dev.dispatch.engine.mailbox.Message;
@@ -10,9 +11,13 @@ import dev.dispatch.engine.mailbox.Reply;
 import dev.dispatch.engine.mailbox.UsedKey;
 import dev.dispatch.engine.mailbox.UsedKeys;
 import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.engine.roster.WorkerSnapshot;
 import dev.dispatch.engine.table.NameIndex;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -25,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * #endAttempt} removes it. The new state, the removal, the idempotency key and the follow-ups are one change, which one transaction saves.
  *
  * <p>Only a living worker has a mailbox. A message that cannot be handled becomes a dead letter, so none is dropped silently.
+ * A repeat for an absent worker is {@linkplain #dropRepeat dropped} before it can create a worker, or count as a dead letter.
  */
 public final class MessageHandler {
     public static final String TERMINATED = "The worker was terminated";
@@ -50,13 +56,15 @@ public final class MessageHandler {
             List<UsedKey> keys,
             List<FollowUp> followUps,
             List<UsedKey> receipts,
-            List<UUID> unreported) {}
+            List<UUID> unreported,
+            List<Message> unchecked) {}
 
     private final Roster roster;
     private final EntryColumns workers;
     private final Mailboxes mailboxes;
     private final WorkerLifecycle lifecycle;
     private final ChangeTracker changes;
+    private final RosterStatistics statistics;
     private final TurnLoopNotifier home;
     private final Replies replies = new Replies();
 
@@ -68,17 +76,22 @@ public final class MessageHandler {
     /** The dead letters that no home has heard of. They can arise while the roster has no home, such as right after a load. */
     private final Set<UUID> unreported = new LinkedHashSet<>();
 
+    /** The dead letters of ended workers that stay hidden, because the store may have their keys. They have callers, but no bodies. */
+    private final Map<UUID, Message> unchecked = new LinkedHashMap<>();
+
     MessageHandler(
             Roster roster,
             EntryColumns workers,
             WorkerLifecycle lifecycle,
             ChangeTracker changes,
+            RosterStatistics statistics,
             TurnLoopNotifier home) {
         this.roster = roster;
         this.workers = workers;
         this.mailboxes = workers.mailboxes;
         this.lifecycle = lifecycle;
         this.changes = changes;
+        this.statistics = statistics;
         this.home = home;
     }
 
@@ -89,9 +102,12 @@ public final class MessageHandler {
      *
      * @param initial the worker to create if there is none; null to refuse the message then
      */
-    public SendResult send(Message message, @Nullable NewWorker initial, int limit, long now) {
+    public SendResult send(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
         if (mailboxes.contains(message.id())) {
             // A restored database repeats rows of the outbox, and the store has only one row for each id
+            return SendResult.ACCEPTED;
+        }
+        if (workers.find(message.name()) == NameIndex.ABSENT && dropRepeat(message, initial, key, now)) {
             return SendResult.ACCEPTED;
         }
         SendResult result = check(message.name(), initial, limit);
@@ -108,8 +124,8 @@ public final class MessageHandler {
     }
 
     /** Like {@link #send}, for a sender that has committed and cannot be refused. Returns false if the mailbox is full. */
-    public boolean forward(Message message, @Nullable NewWorker initial, int limit, long now) {
-        SendResult result = send(message, initial, limit, now);
+    public boolean forward(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
+        SendResult result = send(message, initial, key, limit, now);
         if (result == SendResult.NO_WORKER) {
             giveUp(message, "There is no such worker", now);
         }
@@ -173,19 +189,57 @@ public final class MessageHandler {
 
     /** Whether this roster has the idempotency key of a message. It forgets a key only when the store has it, or when the key has expired. */
     boolean isRepeat(Envelope envelope, long now) {
-        String key = envelope.message().key();
+        return hasKey(envelope.message(), now);
+    }
+
+    private boolean hasKey(Message message, long now) {
+        String key = message.key();
         if (key == null) {
             return false;
         }
         UnsavedMail.Change unsaved =
-                changes.hasStore() ? changes.log().mail().find(UsedKey.identity(envelope.name(), key)) : null;
-        UsedKey used = unsaved != null ? (UsedKey) unsaved.item() : keys.find(envelope.name(), key);
+                changes.hasStore() ? changes.log().mail().find(UsedKey.identity(message.name(), key)) : null;
+        UsedKey used = unsaved != null ? (UsedKey) unsaved.item() : keys.find(message.name(), key);
         return used != null && used.expiresAt() > now;
+    }
+
+    /**
+     * Returns true if a message for an ended worker is a repeat, and needs nothing more. Its caller gets the last state or, if that is no
+     * longer kept, the initial one. Without either state, a call is no different from one to an unknown name.
+     */
+    public boolean dropRepeat(Message message, @Nullable NewWorker initial, KeyCheck key, long now) {
+        if (!key.isStored() && !hasKey(message, now)) {
+            return false;
+        }
+        if (message.caller() == null) {
+            return true;
+        }
+        WorkerSnapshot ended = lastEnded(message.name());
+        byte[] state = ended != null && ended.endedAt() >= key.keptSince()
+                ? WorkerEntry.of(ended).state()
+                : key.lastState();
+        if (state == null && initial != null) {
+            state = initial.state();
+        }
+        if (state != null) {
+            // No attempt has a token for this reply, and another replica may answer with another state
+            reply(message, Long.MIN_VALUE | Arrays.hashCode(state), state, "", now);
+            home.askForSave();
+        }
+        return state != null;
+    }
+
+    /** Null if only the store can have the last worker of this name. */
+    private @Nullable WorkerSnapshot lastEnded(String name) {
+        WorkerSnapshot unsaved = changes.hasStore() ? changes.log().unsavedEnd(name) : null;
+        return unsaved != null ? unsaved : statistics.lastEnded(name);
     }
 
     /** Applies the result of an attempt that has handled the first message of a worker. {@link #commitEffects} must follow. */
     void endAttempt(int slot, WorkerEntry entry, TurnResult result, long now) {
         Envelope first = Objects.requireNonNull(workers.firstMessage(slot));
+        boolean undoesCreation =
+                result.outcome() == TurnResult.Outcome.DUPLICATE && first.status() == Envelope.Status.CREATING;
         switch (result.outcome()) {
             case POSTPONED -> {
                 replaceFirst(first.postponed(result.failure(), result.next().at()));
@@ -200,7 +254,14 @@ public final class MessageHandler {
             }
             default -> {
                 remove(first);
-                reply(first, result.token(), Objects.requireNonNullElse(result.state(), entry.state()), "", now);
+                if (!undoesCreation || !dropRepeat(first.message(), null, KeyCheck.STORED, now)) {
+                    reply(
+                            first.message(),
+                            result.token(),
+                            Objects.requireNonNullElse(result.state(), entry.state()),
+                            "",
+                            now);
+                }
             }
         }
         if (result.outcome() == TurnResult.Outcome.FINISHED) {
@@ -208,7 +269,7 @@ public final class MessageHandler {
         } else {
             lifecycle.receive(slot, entry, result, now);
         }
-        if (result.outcome() == TurnResult.Outcome.DUPLICATE && first.status() == Envelope.Status.CREATING) {
+        if (undoesCreation) {
             undoCreation(slot, now);
         }
         home.askForSave();
@@ -234,10 +295,15 @@ public final class MessageHandler {
             effects.followUps().forEach(this::recordFollowUp);
         }
         Envelope next = result.outcome() == TurnResult.Outcome.FINISHED ? mailboxes.first(result.name()) : null;
+        NewWorker successor = effects == null ? null : effects.successor();
+        while (next != null && dropRepeat(next.message(), successor, KeyCheck.NONE, now)) {
+            remove(next);
+            next = mailboxes.first(result.name());
+        }
         if (next == null) {
             return;
         }
-        if (effects != null && effects.successor() != null && create(effects.successor(), now)) {
+        if (successor != null && create(successor, now)) {
             replaceFirst(next.with(Envelope.Status.CREATING));
         } else {
             giveUpAll(result.name(), "The worker has finished", now);
@@ -295,11 +361,38 @@ public final class MessageHandler {
         addDeadLetter(first, reason, 0, now);
     }
 
-    /** Turns the messages of a worker that has just ended into dead letters. */
+    /** Turns the messages of a worker that has just ended into dead letters, except for repeats. */
     void giveUpAll(String name, String reason, long now) {
         for (Envelope first = mailboxes.first(name); first != null; first = mailboxes.first(name)) {
+            if (dropRepeat(first.message(), null, KeyCheck.NONE, now)) {
+                remove(first);
+                continue;
+            }
+            if (changes.hasStore() && first.message().key() != null) {
+                unchecked.put(first.id(), first.withBody(new byte[0]).message());
+                home.askForExchange();
+            }
             mailboxes.remove(first);
             addDeadLetter(first, reason, 0, now);
+        }
+    }
+
+    /** The messages that wait for {@link #settle}. */
+    public Stream<Message> unchecked() {
+        return unchecked.values().stream();
+    }
+
+    /** Drops a dead letter that has waited for the check of its key, or else lets it appear. Idempotent. */
+    public void settle(UUID id, KeyCheck key, long now) {
+        Message message = unchecked.remove(id);
+        if (message == null) {
+            return;
+        }
+        Envelope dead = Objects.requireNonNull(mailboxes.findDeadLetter(id));
+        if (dropRepeat(message, null, key, now)) {
+            remove(dead);
+        } else {
+            announce(message, dead, 0, now);
         }
     }
 
@@ -308,7 +401,13 @@ public final class MessageHandler {
         Envelope dead = envelope.dead(reason, now);
         mailboxes.add(dead);
         changes.mailChanged(dead);
-        reply(envelope, token, null, reason, now);
+        if (!unchecked.containsKey(dead.id())) {
+            announce(envelope.message(), dead, token, now);
+        }
+    }
+
+    private void announce(Message message, Envelope dead, long token, long now) {
+        reply(message, token, null, dead.failure(), now);
         if (!isHidden(dead)) {
             report(dead);
         }
@@ -328,26 +427,27 @@ public final class MessageHandler {
                         .filter(Objects::nonNull)
                         .toList();
         unreported.clear();
-        return home.takeNews(deadLetters, followUps.report(now));
+        return home.takeNews(deadLetters, followUps.report(now) || !unchecked.isEmpty());
     }
 
     boolean isHidden(Envelope deadLetter) {
-        return replies.find(deadLetter.id()) != null;
+        return replies.find(deadLetter.id()) != null || unchecked.containsKey(deadLetter.id());
     }
 
     /** Counts the hidden dead letters by their replies, which expire within seconds. Dead letters can pile up. */
     long countHidden() {
-        return replies.all().stream()
-                .filter(reply -> mailboxes.findDeadLetter(reply.message()) != null)
-                .count();
+        return unchecked.size()
+                + replies.all().stream()
+                        .filter(reply -> mailboxes.findDeadLetter(reply.message()) != null)
+                        .count();
     }
 
     // Replies
 
-    void reply(Envelope envelope, long token, byte @Nullable [] state, String failure, long now) {
-        Message.Caller caller = envelope.message().caller();
+    void reply(Message message, long token, byte @Nullable [] state, String failure, long now) {
+        Message.Caller caller = message.caller();
         if (caller != null) {
-            Reply reply = new Reply(envelope.id(), envelope.name(), caller, token, state, failure, now);
+            Reply reply = new Reply(message.id(), message.name(), caller, token, state, failure, now);
             replies.add(reply);
             changes.mailChanged(reply);
             home.reportReply(reply);
@@ -457,7 +557,8 @@ public final class MessageHandler {
                 keys.all(),
                 followUps.all().toList(),
                 applied.receipts.all(),
-                List.copyOf(unreported));
+                List.copyOf(unreported),
+                unchecked().toList());
     }
 
     void restore(Snapshot snapshot) {
@@ -471,5 +572,6 @@ public final class MessageHandler {
         snapshot.followUps().forEach(followUps::add);
         snapshot.receipts().forEach(applied.receipts::add);
         unreported.addAll(snapshot.unreported());
+        snapshot.unchecked().forEach(message -> unchecked.put(message.id(), message));
     }
 }

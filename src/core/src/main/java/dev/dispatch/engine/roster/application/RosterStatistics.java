@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What a roster reports to the console and to metrics: its counts, its activity, its heap, and the workers that ended last. */
 final class RosterStatistics {
@@ -63,6 +64,14 @@ final class RosterStatistics {
     /** The oldest comes first. */
     List<WorkerSnapshot> recentlyEnded() {
         return recentlyEnded.items();
+    }
+
+    @Nullable
+    WorkerSnapshot lastEnded(String name) {
+        return recentlyEnded().stream()
+                .filter(ended -> ended.name().equals(name))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
     }
 
     RosterOverview overview(MailCount mail, long now) {

@@ -266,6 +266,11 @@ public final class SaveLog {
         return mail;
     }
 
+    @Nullable
+    WorkerSnapshot unsavedEnd(String name) {
+        return unsaved.end(name);
+    }
+
     long bytesOfEnded() {
         return unsaved.bytesOfEnded();
     }

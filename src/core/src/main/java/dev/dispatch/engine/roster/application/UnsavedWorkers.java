@@ -89,8 +89,14 @@ final class UnsavedWorkers {
     /** The queued end of a worker, or else its present state; null if there is neither. */
     @Nullable
     WorkerSnapshot row(String name, Roster roster) {
+        WorkerSnapshot ended = end(name);
+        return ended != null ? ended : roster.findAsStored(name);
+    }
+
+    @Nullable
+    WorkerSnapshot end(String name) {
         Change change = queued.get(name);
-        return change != null && change.ended() != null ? change.ended() : roster.findAsStored(name);
+        return change == null ? null : change.ended();
     }
 
     void restore(SaveLog.Snapshot snapshot) {

@@ -104,7 +104,7 @@ public final class WorkerRoster extends Roster {
         changes = new ChangeTracker(workers, log);
         statistics = new RosterStatistics(workers, versions, traces);
         lifecycle = new WorkerLifecycle(this, workers, changes, versions, traces);
-        messages = new MessageHandler(this, workers, lifecycle, changes, home);
+        messages = new MessageHandler(this, workers, lifecycle, changes, statistics, home);
         attempts = new RunningAttempts(workers, lifecycle, messages, statistics, home);
         dueTurns = new DueTurns(workers, lifecycle, changes, attempts, messages, statistics);
         outbox = new OutboxHandler(workers, lifecycle, changes);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.mailbox.Envelope;
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.mailbox.RemovedMessage;
 import dev.dispatch.engine.mailbox.UsedKey;
@@ -61,7 +62,12 @@ class MailboxTests {
     /** The text is also the idempotency key. */
     private int send(String text, Message.@Nullable Caller caller) {
         return roster.messages()
-                .send(new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, caller), ADA, 10, now)
+                .send(
+                        new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, caller),
+                        ADA,
+                        KeyCheck.NONE,
+                        10,
+                        now)
                 .ordinal();
     }
 
@@ -270,7 +276,12 @@ class MailboxTests {
         long ahead = now + 3_600_000;
         roster.setTime(ahead, now);
         roster.messages()
-                .send(new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null), ADA, 10, ahead);
+                .send(
+                        new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null),
+                        ADA,
+                        KeyCheck.NONE,
+                        10,
+                        ahead);
         roster.update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
 
         assertThat(exchange(1)).isEmpty();
@@ -343,7 +354,10 @@ class MailboxTests {
         send("b");
         end(begin(), Outcome.GAVE_UP);
 
-        roster.extras().mail().messages().forEach(each -> roster.messages().forward(each.message(), ADA, 10, now));
+        roster.extras()
+                .mail()
+                .messages()
+                .forEach(each -> roster.messages().forward(each.message(), ADA, KeyCheck.NONE, 10, now));
 
         assertThat(waiting()).containsExactly("b");
         assertThat(deadLetters()).containsExactly("a");
@@ -357,7 +371,7 @@ class MailboxTests {
         commit(first);
         handle();
 
-        roster.messages().forward(first.mail().messages().get(0).message(), ADA, 10, now);
+        roster.messages().forward(first.mail().messages().get(0).message(), ADA, KeyCheck.NONE, 10, now);
         end(begin(), Outcome.DUPLICATE);
 
         assertThat(checkpoint().mail().removed()).hasSize(1);
@@ -392,6 +406,7 @@ class MailboxTests {
                 .forward(
                         new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, now - 500, null, null),
                         ADA,
+                        KeyCheck.NONE,
                         10,
                         now);
 

@@ -3,6 +3,7 @@ package dev.dispatch.engine.roster.application;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.engine.history.History;
+import dev.dispatch.engine.mailbox.KeyCheck;
 import dev.dispatch.engine.mailbox.MailCount;
 import dev.dispatch.engine.mailbox.Message;
 import dev.dispatch.engine.roster.Placement;
@@ -70,7 +71,7 @@ class RosterCountTests {
             case 0, 1 -> roster.enlist(id, NewWorkers.of(List.of(worker)), now);
             case 2 -> roster.terminate(id, selection, now);
             case 3, 4 -> roster.control(id, selection, oneOf(List.of(Control.values())), now);
-            case 5, 6, 7 -> roster.messages().send(message(id, name), worker, 5, now);
+            case 5, 6, 7 -> roster.messages().send(message(id, name), worker, KeyCheck.NONE, 5, now);
             case 8 ->
                 roster.mailOperations()
                         .deadLetters()
