@@ -33,7 +33,8 @@
     </scm>
 
     <modules>
-        <module>src/core</module>
+        <module>src/grid</module>
+        <module>src/library</module>
         <module>src/center</module>
         <module>src/starter</module>
         <module>src/bundle</module>

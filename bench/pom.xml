@@ -81,10 +81,10 @@
         <!-- The plain jars from bin/build, because these modules are in no repository -->
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch-core</artifactId>
+            <artifactId>dispatch-grid</artifactId>
             <version>${project.version}</version>
             <scope>system</scope>
-            <systemPath>${maven.multiModuleProjectDirectory}/src/core/target/dispatch-core-${project.version}.jar</systemPath>
+            <systemPath>${maven.multiModuleProjectDirectory}/src/grid/target/dispatch-grid-${project.version}.jar</systemPath>
         </dependency>
         <dependency>
             <groupId>dev.dispatch</groupId>

@@ -24,7 +24,7 @@
             <optional>true</optional>
         </dependency>
 
-        <!-- What the core needs, but for Spring Boot: Gradle would raise the application's version to ours -->
+        <!-- What the library needs, but for Spring Boot: Gradle would raise the application's version to ours -->
         <dependency>
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
@@ -36,7 +36,7 @@
 
         <dependency>
             <groupId>dev.dispatch</groupId>
-            <artifactId>dispatch-core</artifactId>
+            <artifactId>dispatch-grid</artifactId>
             <version>${project.version}</version>
             <type>test-jar</type>
             <scope>test</scope>
@@ -94,6 +94,7 @@
                             <createDependencyReducedPom>false</createDependencyReducedPom>
                             <artifactSet>
                                 <includes>
+                                    <include>dev.dispatch:dispatch-grid</include>
                                     <include>dev.dispatch:dispatch-core</include>
                                     <include>com.hazelcast:hazelcast</include>
                                 </includes>
@@ -142,6 +143,12 @@
                                     </excludes>
                                 </filter>
                                 <filter>
+                                    <artifact>dev.dispatch:dispatch-grid</artifact>
+                                    <excludes>
+                                        <exclude>META-INF/MANIFEST.MF</exclude>
+                                    </excludes>
+                                </filter>
+                                <filter>
                                     <artifact>dev.dispatch:dispatch-core</artifact>
                                     <excludes>
                                         <exclude>META-INF/MANIFEST.MF</exclude>
@@ -184,10 +191,34 @@
                 </property>
             </activation>
             <properties>
-                <core.sources>${dispatch.root}/src/core/src/main/java</core.sources>
+                <library.sources>${project.build.directory}/sources</library.sources>
             </properties>
             <build>
                 <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-resources-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>sources</id>
+                                <phase>prepare-package</phase>
+                                <goals>
+                                    <goal>copy-resources</goal>
+                                </goals>
+                                <configuration>
+                                    <outputDirectory>${library.sources}</outputDirectory>
+                                    <resources>
+                                        <resource>
+                                            <directory>${dispatch.root}/src/grid/src/main/java</directory>
+                                        </resource>
+                                        <resource>
+                                            <directory>${dispatch.root}/src/library/src/main/java</directory>
+                                        </resource>
+                                    </resources>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-jar-plugin</artifactId>
@@ -199,7 +230,7 @@
                                 </goals>
                                 <configuration>
                                     <classifier>sources</classifier>
-                                    <classesDirectory>${core.sources}</classesDirectory>
+                                    <classesDirectory>${library.sources}</classesDirectory>
                                 </configuration>
                             </execution>
                         </executions>
@@ -213,7 +244,7 @@
                                     <goal>jar</goal>
                                 </goals>
                                 <configuration>
-                                    <sourcepath>${core.sources}</sourcepath>
+                                    <sourcepath>${library.sources}</sourcepath>
                                     <sourceFileIncludes>
                                         <include>dev/dispatch/worker/*.java</include>
                                         <include>dev/dispatch/registry/*.java</include>

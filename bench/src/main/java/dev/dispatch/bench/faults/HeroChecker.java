@@ -2,7 +2,7 @@ package dev.dispatch.bench.faults;
 
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.roster.Tombstone;
+import dev.dispatch.grid.roster.Tombstone;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

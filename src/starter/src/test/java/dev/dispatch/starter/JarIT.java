@@ -3,9 +3,9 @@ package dev.dispatch.starter;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.SettingNames;
 import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.SettingNames;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Set;

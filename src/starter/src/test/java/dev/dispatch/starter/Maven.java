@@ -22,8 +22,10 @@ record Maven(Path repository) {
     static Maven withThisBuild(Path repository) throws IOException {
         Maven maven = withoutDispatch(repository);
         maven.install("dispatch-parent", "pom", Path.of("pom.xml"));
-        maven.install("dispatch-core", "pom", Path.of("src/core/pom.xml"));
-        maven.install("dispatch-core", "jar", Path.of("src/core/target/dispatch-core-%s.jar".formatted(VERSION)));
+        maven.install("dispatch-grid", "pom", Path.of("src/grid/pom.xml"));
+        maven.install("dispatch-grid", "jar", Path.of("src/grid/target/dispatch-grid-%s.jar".formatted(VERSION)));
+        maven.install("dispatch-core", "pom", Path.of("src/library/pom.xml"));
+        maven.install("dispatch-core", "jar", Path.of("src/library/target/dispatch-core-%s.jar".formatted(VERSION)));
         maven.install("dispatch-spring-boot-starter", "pom", Path.of("src/starter/pom.xml"));
         maven.install("dispatch-spring-boot-starter", "jar", Host.JAR);
         maven.install("dispatch", "pom", Path.of("src/bundle/pom.xml"));

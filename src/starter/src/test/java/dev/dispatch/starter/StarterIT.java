@@ -131,7 +131,8 @@ class StarterIT {
         String oldest =
                 classPath(Host.CACHE_API, With.BUNDLE) + File.pathSeparator + classPath(Host.MINIMAL, With.CORE);
 
-        Builds.compile(Path.of("src/core/src/main/java"), oldest, classes);
+        Builds.compile(Path.of("src/grid/src/main/java"), oldest, classes);
+        Builds.compile(Path.of("src/library/src/main/java"), oldest, classes);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package dev.dispatch.center.cluster;
 
-import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.grid.cluster.TaskFailures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

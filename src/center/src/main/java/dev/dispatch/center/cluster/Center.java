@@ -1,7 +1,7 @@
 package dev.dispatch.center.cluster;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.grid.cluster.Instance;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

@@ -1,20 +1,19 @@
 package dev.dispatch.center.cluster;
 
-import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import com.hazelcast.spring.context.SpringManagedContext;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.settings.HttpAddress;
-import dev.dispatch.engine.cluster.City;
-import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.cluster.Meters;
-import dev.dispatch.engine.cluster.MicrometerMeters;
-import dev.dispatch.engine.cluster.NameClaims;
-import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.cluster.member.MemberConfig;
-import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.ListenAddress;
+import dev.dispatch.grid.cluster.LocalInstance;
+import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.cluster.MicrometerMeters;
+import dev.dispatch.grid.cluster.NameClaims;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.MemberConfigCustomizer;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.ListenAddress;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.net.InetAddress;
 import java.time.InstantSource;
@@ -52,6 +51,11 @@ class CenterConfiguration {
                             recordType("dispatch.takeover", Takeover.class),
                             recordType("dispatch.center-status", Center.class)));
         };
+    }
+
+    @Bean
+    NameClaims.Choices cities() {
+        return new NameClaims.Choices(City.ALL);
     }
 
     @Bean

@@ -1,10 +1,10 @@
 package dev.dispatch.center.cluster;
 
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.NameClaims;
-import dev.dispatch.engine.cluster.NameClaims.Claim;
-import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.NameClaims;
+import dev.dispatch.grid.cluster.NameClaims.Claim;
+import dev.dispatch.grid.cluster.TaskFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

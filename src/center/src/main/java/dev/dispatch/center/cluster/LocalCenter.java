@@ -1,8 +1,8 @@
 package dev.dispatch.center.cluster;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.LocalInstance;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.LocalInstance;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,6 +1,6 @@
 package dev.dispatch.center.cluster;
 
-import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.grid.roster.Placement;
 import java.time.Instant;
 import java.util.Objects;
 

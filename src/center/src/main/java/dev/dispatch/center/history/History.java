@@ -7,7 +7,7 @@ import com.hazelcast.map.IMap;
 import dev.dispatch.center.cluster.BackgroundQuery;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.cluster.LocalCenter;
-import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.grid.cluster.TaskFailures;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;

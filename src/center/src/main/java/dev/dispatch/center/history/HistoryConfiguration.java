@@ -1,11 +1,11 @@
 package dev.dispatch.center.history;
 
-import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import com.hazelcast.config.MapConfig;
-import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.MemberConfigCustomizer;
+import dev.dispatch.grid.settings.DispatchProperties;
 import java.util.List;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -2,7 +2,7 @@ package dev.dispatch.center.live;
 
 import dev.dispatch.center.web.console.Section;
 import dev.dispatch.center.web.console.Sections;
-import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;

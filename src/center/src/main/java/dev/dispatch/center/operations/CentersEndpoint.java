@@ -2,7 +2,7 @@ package dev.dispatch.center.operations;
 
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.cluster.Centers;
-import dev.dispatch.engine.cluster.DrainRefusedException;
+import dev.dispatch.grid.cluster.DrainRefusedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

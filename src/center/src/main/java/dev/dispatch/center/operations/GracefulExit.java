@@ -1,7 +1,7 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.engine.cluster.InstanceEvent;
-import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.grid.cluster.InstanceEvent;
+import dev.dispatch.grid.settings.StartRefusedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.SpringApplication;

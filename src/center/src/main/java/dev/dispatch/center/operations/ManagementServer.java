@@ -1,7 +1,7 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.ListenAddress;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.ListenAddress;
 import org.springframework.boot.actuate.autoconfigure.web.server.ConditionalOnManagementPort;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementPortType;
 import org.springframework.boot.actuate.autoconfigure.web.server.ManagementServerProperties;

@@ -1,9 +1,9 @@
 package dev.dispatch.center.operations;
 
 import dev.dispatch.center.settings.CenterTerms;
-import dev.dispatch.engine.cluster.member.ProcessShutdown;
-import dev.dispatch.engine.settings.InvalidSettingsException;
-import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.grid.member.ProcessShutdown;
+import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.StartRefusedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,9 +1,9 @@
 package dev.dispatch.center.operations;
 
-import dev.dispatch.engine.observation.StoreHealth;
-import dev.dispatch.engine.save.StoreStatus;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StoreLocation;
+import dev.dispatch.grid.store.StoreHealth;
+import dev.dispatch.grid.store.StoreStatus;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Component;

@@ -1,8 +1,8 @@
 package dev.dispatch.center.patrol;
 
 import dev.dispatch.center.replay.TurnReport;
-import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.Roster;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

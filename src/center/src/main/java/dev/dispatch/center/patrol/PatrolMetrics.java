@@ -6,7 +6,7 @@ import dev.dispatch.center.cluster.Takeover;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.replay.TurnReport.Lateness;
-import dev.dispatch.engine.roster.Placement.Reason;
+import dev.dispatch.grid.roster.Placement.Reason;
 import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;

@@ -6,12 +6,14 @@ import com.hazelcast.map.EntryProcessor;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.TurnReport;
-import dev.dispatch.engine.registry.protocol.RosterCommand;
-import dev.dispatch.engine.roster.MembershipView;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerLookupResult;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.center.replay.UnsavedChanges;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.MembershipView;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.Map.Entry;
 import java.util.UUID;
@@ -113,6 +115,38 @@ public interface HeroCommand<R> extends RosterCommand<R> {
         @Override
         public Integer run(HeroRoster roster) {
             return roster.renew(commands, now);
+        }
+    }
+
+    /** Asks for changes that are not saved in the store yet. */
+    record FindUnsaved(int limit) implements HeroCommand<UnsavedChanges>, RosterQuery<UnsavedChanges> {
+        @Override
+        public UnsavedChanges run(HeroRoster roster) {
+            return roster.unsaved(limit);
+        }
+    }
+
+    /** Asks for the position after the last change. */
+    record FindPosition() implements HeroCommand<Long>, RosterQuery<Long> {
+        @Override
+        public Long run(HeroRoster roster) {
+            return roster.position();
+        }
+    }
+
+    /** Asks whether all changes before a position are saved in the store. */
+    record IsSaved(long position) implements HeroCommand<Boolean>, RosterQuery<Boolean> {
+        @Override
+        public Boolean run(HeroRoster roster) {
+            return roster.isSaved(position);
+        }
+    }
+
+    /** Records what the home of a roster has saved; see {@link HeroRoster#markSaved}. */
+    record MarkSaved(UUID home, long position, boolean all) implements HeroCommand<Boolean> {
+        @Override
+        public Boolean run(HeroRoster roster) {
+            return roster.markSaved(home, position, all);
         }
     }
 }

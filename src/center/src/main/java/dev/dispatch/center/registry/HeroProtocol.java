@@ -1,14 +1,16 @@
 package dev.dispatch.center.registry;
 
-import static dev.dispatch.engine.cluster.member.RecordCodec.recordType;
+import static dev.dispatch.grid.member.RecordCodec.recordType;
 
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.Kind;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.replay.TurnReport.Lateness;
-import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.registry.protocol.ProtocolTypes;
-import dev.dispatch.engine.roster.MembershipView;
+import dev.dispatch.center.replay.UnsavedChanges;
+import dev.dispatch.center.replay.WriteBehindLog;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.registry.ProtocolTypes;
+import dev.dispatch.grid.roster.MembershipView;
 import java.util.List;
 import java.util.Objects;
 
@@ -24,6 +26,12 @@ public final class HeroProtocol {
                         (snapshot, extras) -> HeroRoster.of(kind.states(), snapshot, extras)),
                 recordType("dispatch.state", kind.states().type()),
                 recordType("dispatch.kind", ((Record) kind).getClass()),
+                recordType("dispatch.mark-saved", HeroCommand.MarkSaved.class),
+                recordType("dispatch.change-columns", WriteBehindLog.ChangeColumns.class),
+                recordType("dispatch.find-unsaved", HeroCommand.FindUnsaved.class),
+                recordType("dispatch.unsaved-changes", UnsavedChanges.class),
+                recordType("dispatch.find-position", HeroCommand.FindPosition.class),
+                recordType("dispatch.is-saved", HeroCommand.IsSaved.class),
                 takeTurns,
                 new CompactType<>(
                         "dispatch.beat",

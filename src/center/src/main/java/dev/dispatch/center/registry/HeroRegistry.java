@@ -1,19 +1,18 @@
 package dev.dispatch.center.registry;
 
 import dev.dispatch.center.replay.Kind;
-import dev.dispatch.engine.registry.HeapCapacity;
-import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.WorkerPage;
-import dev.dispatch.engine.registry.WorkerPager;
-import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.roster.WorkerLookupResult;
-import dev.dispatch.engine.roster.WorkerName;
-import dev.dispatch.engine.roster.WorkerOrder;
-import dev.dispatch.engine.roster.WorkerQuery;
-import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.registry.HeapCapacity;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.WorkerPager;
+import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerOrder;
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.InstantSource;
@@ -42,7 +41,7 @@ public class HeroRegistry {
     static final int BYTES_PER_COPY = 165;
 
     private final Rosters rosters;
-    private final RosterClient client;
+    private final HeroRosterClient client;
     private final WorkerPager pager;
     private final HeapCapacity capacity;
     private final Kind<?> kind;
@@ -51,7 +50,7 @@ public class HeroRegistry {
 
     HeroRegistry(
             Rosters rosters,
-            RosterClient client,
+            HeroRosterClient client,
             HeapCapacity capacity,
             Kind<?> kind,
             InstantSource clusterClock,

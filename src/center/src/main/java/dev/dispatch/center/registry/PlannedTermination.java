@@ -1,8 +1,8 @@
 package dev.dispatch.center.registry;
 
 import com.hazelcast.map.EntryProcessor;
-import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

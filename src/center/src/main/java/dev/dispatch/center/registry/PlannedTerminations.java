@@ -3,9 +3,8 @@ package dev.dispatch.center.registry;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import dev.dispatch.center.registry.PlannedTermination.State;
-import dev.dispatch.engine.cluster.Announcements;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.grid.cluster.Announcements;
+import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +44,7 @@ public class PlannedTerminations {
 
     private final IMap<UUID, PlannedTermination> plans;
     private final HeroRegistry registry;
-    private final RosterClient client;
+    private final HeroRosterClient client;
     private final InstantSource clock;
     private final Announcements announcements;
 
@@ -60,7 +59,7 @@ public class PlannedTerminations {
     PlannedTerminations(
             HazelcastInstance hazelcast,
             HeroRegistry registry,
-            RosterClient client,
+            HeroRosterClient client,
             InstantSource clock,
             Announcements announcements) {
         this.plans = hazelcast.getMap(MAP);

@@ -4,16 +4,15 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import dev.dispatch.center.replay.Kind;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.cluster.member.CompactType;
-import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.registry.HeapCapacity;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.RosterMerges;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.MemberConfigCustomizer;
+import dev.dispatch.grid.registry.HeapCapacity;
+import dev.dispatch.grid.registry.RosterMerges;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StoreLocation;
 import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import java.util.List;
 import java.util.UUID;
@@ -46,7 +45,6 @@ class RegistryConfiguration {
     Rosters rosters(HazelcastInstance hazelcast, Instances instances, DispatchProperties properties) {
         return new Rosters(
                 hazelcast,
-                null,
                 instances,
                 ROSTERS,
                 StoreLocation.of(properties).isPresent(),
@@ -73,7 +71,7 @@ class RegistryConfiguration {
 
     @Bean
     @DependsOn("rosterMerges") // which closes the gate during a merge
-    RosterClient rosterClient(Rosters rosters, Instances instances, DispatchProperties properties) {
-        return new RosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
+    HeroRosterClient rosterClient(Rosters rosters, Instances instances, DispatchProperties properties) {
+        return new HeroRosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
     }
 }

@@ -1,6 +1,7 @@
 package dev.dispatch.center.replay;
 
-import dev.dispatch.engine.roster.WorkerColumns;
+import dev.dispatch.grid.roster.WorkerColumns;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToLongFunction;
@@ -15,6 +16,11 @@ final class HeroColumns extends WorkerColumns {
     /** The states, one after the other; each has {@link StateType#width} numbers. */
     int[] states = {};
 
+    /** How often the roster had moved when each hero enlisted. */
+    int[] enlistedInEpoch = {};
+
+    final PlacementHistory placements = new PlacementHistory();
+
     HeroColumns(StateType<?> type) {
         super(type.sortKeys());
         this.type = type;
@@ -26,8 +32,24 @@ final class HeroColumns extends WorkerColumns {
     }
 
     @Override
+    protected WorkerSnapshot snapshot(int slot) {
+        int moves = placements.epoch() - enlistedInEpoch[slot];
+        return new WorkerSnapshot(
+                name[slot],
+                state(slot),
+                enlistedAt[slot],
+                turns[slot],
+                nextTurnAt[slot],
+                moves,
+                moves > 0 ? placements.since().toEpochMilli() : enlistedAt[slot],
+                0,
+                null);
+    }
+
+    @Override
     protected void setState(int slot, Record state) {
         seed[slot] = TurnRandom.seed(name[slot], enlistedAt[slot]);
+        enlistedInEpoch[slot] = placements.epoch();
         type.write(state, states, slot * type.width());
     }
 
@@ -43,12 +65,14 @@ final class HeroColumns extends WorkerColumns {
         HeroColumns heroes = (HeroColumns) from;
         int width = type.width();
         seed[slot] = heroes.seed[fromSlot];
+        enlistedInEpoch[slot] = heroes.enlistedInEpoch[fromSlot];
         System.arraycopy(heroes.states, fromSlot * width, states, slot * width, width);
     }
 
     @Override
     protected void resizeStates(int capacity) {
         seed = Arrays.copyOf(seed, capacity);
+        enlistedInEpoch = Arrays.copyOf(enlistedInEpoch, capacity);
         states = Arrays.copyOf(states, Math.multiplyExact(capacity, type.width()));
     }
 
@@ -59,7 +83,7 @@ final class HeroColumns extends WorkerColumns {
             return turns[slot] < other.turns[otherSlot];
         }
         // one command may have enlisted the hero on both sides, at different epochs
-        return enlistedInEpoch[slot] > other.enlistedInEpoch[otherSlot];
+        return enlistedInEpoch[slot] > ((HeroColumns) other).enlistedInEpoch[otherSlot];
     }
 
     @Override

@@ -1,12 +1,14 @@
 package dev.dispatch.center.replay;
 
-import dev.dispatch.engine.roster.MembershipView;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.RosterSnapshot;
-import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
-import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.Tombstones;
+import dev.dispatch.grid.roster.MembershipView;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterSnapshot;
+import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.Tombstones;
+import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -18,23 +20,32 @@ public final class HeroRoster extends Roster {
 
     private final HeroColumns heroes;
 
+    /** Null without a store. */
+    private @Nullable WriteBehindLog changes;
+
     /** What a copy has besides its {@link RosterSnapshot}. */
     @SuppressWarnings("ArrayRecordComponent") // sent, never compared
-    public record Extras(int[] states, TombstoneColumns fallen) {}
+    public record Extras(
+            int[] states,
+            TombstoneColumns fallen,
+            int epoch,
+            List<Placement> placements,
+            int[] enlistedInEpoch,
+            WriteBehindLog.@Nullable ChangeColumns changes) {}
 
     public HeroRoster(StateType<?> states) {
         this(new HeroColumns(states));
     }
 
     private HeroRoster(HeroColumns heroes) {
-        super(heroes, Tombstones.named());
+        super(heroes, new Tombstones(NamedTombstoneTable::new));
         this.heroes = heroes;
     }
 
-    /** See {@link #enableWriteBehind}. */
+    /** A roster that records its changes for the store. {@code position} must be higher than any position of an earlier roster of the same heroes. */
     public static HeroRoster stored(StateType<?> states, long position) {
         HeroRoster roster = new HeroRoster(states);
-        roster.enableWriteBehind(position);
+        roster.changes = new WriteBehindLog(position);
         return roster;
     }
 
@@ -44,18 +55,31 @@ public final class HeroRoster extends Roster {
         roster.load(snapshot);
         roster.load(Tombstone.Cause.FALLEN, extras.fallen());
         roster.heroes.loadStates(extras.states());
+        roster.heroes.enlistedInEpoch = extras.enlistedInEpoch();
+        roster.heroes.placements.load(extras.epoch(), extras.placements());
+        roster.changes = WriteBehindLog.of(extras.changes());
         return roster;
     }
 
     public Extras extras() {
         return new Extras(
-                Arrays.copyOf(heroes.states, size() * heroes.type.width()), tombstoneColumns(Tombstone.Cause.FALLEN));
+                Arrays.copyOf(heroes.states, size() * heroes.type.width()),
+                tombstoneColumns(Tombstone.Cause.FALLEN),
+                epoch(),
+                placements(),
+                Arrays.copyOf(heroes.enlistedInEpoch, size()),
+                changes == null ? null : changes.columns());
     }
 
     @Override
-    protected Roster mergedWith(Roster other) {
+    protected Roster mergedWith(Roster roster) {
+        HeroRoster other = (HeroRoster) roster;
         HeroRoster merged = new HeroRoster(heroes.type);
         merged.mergeSides(this, other);
+        // The side that has moved more often decides only where the roster lives
+        PlacementHistory latest = PlacementHistory.latest(heroes.placements, other.heroes.placements);
+        merged.heroes.placements.load(latest.epoch(), latest.all());
+        merged.changes = WriteBehindLog.merge(changes, other.changes);
         return merged;
     }
 
@@ -111,7 +135,88 @@ public final class HeroRoster extends Roster {
         long now = here.since().toEpochMilli();
         expire(now);
         long next = beat.run(this, heroes, now);
-        Placement previous = moves ? moveTo(here, members) : null;
+        Placement previous = moves ? heroes.placements.moveTo(here, members) : null;
         return beat.report(size(), size() > 0 ? next : nextDueAt(), hadWorkers ? previous : null);
+    }
+
+    /** The changes that are not saved in the store yet, at most {@code limit} of them; none without a store. */
+    public UnsavedChanges unsaved(int limit) {
+        return changes == null ? UnsavedChanges.NONE : changes.first(limit, this::findAsStored);
+    }
+
+    /** The position after the last change; 0 without a store. */
+    public long position() {
+        return changes == null ? 0 : changes.end();
+    }
+
+    /** Whether all changes before a position are saved; false without a store. */
+    public boolean isSaved(long position) {
+        return changes != null && changes.isSaved(position);
+    }
+
+    /**
+     * Records that the store has all changes before a position. Does nothing and returns false if {@code home} is no
+     * longer the home, because a former home may have seen other changes at the same positions.
+     *
+     * @param all whether all workers of the roster were saved, and not only the changed ones
+     */
+    public boolean markSaved(UUID home, long position, boolean all) {
+        if (changes == null || !isAt(home)) {
+            return false;
+        }
+        changes.markSaved(position, all);
+        return true;
+    }
+
+    /** How often the roster has moved. */
+    public int epoch() {
+        return heroes.placements.epoch();
+    }
+
+    /** Whether this member is the home of the roster. */
+    public boolean isAt(UUID member) {
+        return heroes.placements.isAt(member);
+    }
+
+    /** The recent placements, the oldest first; empty until the roster has a home. */
+    public List<Placement> placements() {
+        return heroes.placements.all();
+    }
+
+    /** Restarts the retention of the answers to these commands, and returns the sum of the answers. */
+    public int renew(List<UUID> commands, long now) {
+        onCommand(now);
+        return commands.stream().mapToInt(processedCommands()::renew).sum();
+    }
+
+    @Override
+    public boolean isServedBy(UUID member) {
+        return isAt(member);
+    }
+
+    /** Adds where the hero has lived. */
+    @Override
+    public WorkerLookupResult lookUp(String name) {
+        WorkerLookupResult found = super.lookUp(name);
+        if (found.worker() != null) {
+            return new WorkerLookupResult(found.worker(), null, heroes.placements.of(found.worker()));
+        }
+        return found.tombstone() == null
+                ? found
+                : new WorkerLookupResult(null, found.tombstone(), heroes.placements.of(found.tombstone()));
+    }
+
+    @Override
+    protected void recordEnlistment(String name) {
+        if (changes != null) {
+            changes.add(name, null, size());
+        }
+    }
+
+    @Override
+    protected void recordEnd(WorkerSnapshot ended) {
+        if (changes != null) {
+            changes.add(ended.name(), ended, size());
+        }
     }
 }

@@ -1,6 +1,6 @@
 package dev.dispatch.center.replay;
 
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;

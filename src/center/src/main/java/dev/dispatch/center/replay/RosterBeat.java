@@ -1,9 +1,9 @@
 package dev.dispatch.center.replay;
 
 import dev.dispatch.center.replay.TurnReport.Lateness;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.Tombstone;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.Tombstone;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

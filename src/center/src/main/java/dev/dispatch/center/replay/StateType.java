@@ -1,6 +1,6 @@
 package dev.dispatch.center.replay;
 
-import dev.dispatch.engine.roster.SortKeys;
+import dev.dispatch.grid.roster.SortKeys;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodHandles.Lookup;

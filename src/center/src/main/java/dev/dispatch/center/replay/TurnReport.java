@@ -1,7 +1,7 @@
 package dev.dispatch.center.replay;
 
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.dispatch.center.settings;
 
-import dev.dispatch.engine.settings.InvalidSettingsException;
-import dev.dispatch.engine.settings.SettingsValidator;
+import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.SettingsValidator;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.dispatch.center.settings;
 
-import dev.dispatch.engine.settings.Terms;
+import dev.dispatch.grid.settings.Terms;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;

@@ -1,11 +1,11 @@
 package dev.dispatch.center.settings;
 
-import dev.dispatch.engine.cluster.member.MemberConfigCustomizer;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.InvalidSettingsException;
-import dev.dispatch.engine.settings.ListenAddress;
-import dev.dispatch.engine.settings.SettingNames;
-import dev.dispatch.engine.settings.UnknownSettings;
+import dev.dispatch.grid.member.MemberConfigCustomizer;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.ListenAddress;
+import dev.dispatch.grid.settings.SettingNames;
+import dev.dispatch.grid.settings.UnknownSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.dispatch.center.store;
 
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.save.StoreStatus;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.store.StoreStatus;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

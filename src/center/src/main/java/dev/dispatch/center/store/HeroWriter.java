@@ -1,12 +1,12 @@
 package dev.dispatch.center.store;
 
-import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.save.StoreTable.Row;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StatementPipeline;
-import dev.dispatch.engine.sql.StoreException;
-import dev.dispatch.engine.sql.Upsert;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.StatementPipeline;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.Upsert;
+import dev.dispatch.grid.store.StoreTable.Row;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

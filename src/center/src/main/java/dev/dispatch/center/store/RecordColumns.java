@@ -1,6 +1,6 @@
 package dev.dispatch.center.store;
 
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.grid.sql.StoreException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.sql.ResultSet;

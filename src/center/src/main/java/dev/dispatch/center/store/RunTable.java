@@ -1,8 +1,8 @@
 package dev.dispatch.center.store;
 
 import dev.dispatch.center.replay.Kind;
-import dev.dispatch.engine.sql.Database;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.StoreException;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -1,13 +1,12 @@
 package dev.dispatch.center.store;
 
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.TaskFailures;
-import dev.dispatch.engine.cluster.member.LifecyclePhase;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.save.StoreStatus;
-import dev.dispatch.engine.save.WriteBehindLoop;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.StartRefusedException;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.member.LifecyclePhase;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.store.StoreStatus;
 import java.time.InstantSource;
 import java.util.Map;
 import org.slf4j.Logger;

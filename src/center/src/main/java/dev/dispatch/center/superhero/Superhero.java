@@ -1,7 +1,7 @@
 package dev.dispatch.center.superhero;
 
 import dev.dispatch.center.replay.StateType;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.lang.invoke.MethodHandles;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package dev.dispatch.center.superhero;
 
 import dev.dispatch.center.replay.TurnRandom;
-import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

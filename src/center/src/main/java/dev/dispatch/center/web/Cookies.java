@@ -1,7 +1,7 @@
 package dev.dispatch.center.web;
 
-import dev.dispatch.engine.cluster.PasswordKey;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.cluster.PasswordKey;
+import dev.dispatch.grid.settings.DispatchProperties;
 import jakarta.servlet.http.Cookie;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

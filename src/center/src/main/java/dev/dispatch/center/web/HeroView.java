@@ -2,8 +2,8 @@ package dev.dispatch.center.web;
 
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.PageRequest;
-import dev.dispatch.engine.roster.WorkerOrder;
+import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.grid.roster.WorkerOrder;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import dev.dispatch.center.feed.AuditEntry;
 import dev.dispatch.center.feed.AuditEntry.Action;
 import dev.dispatch.center.feed.AuditEntry.Outcome;
 import dev.dispatch.center.feed.AuditTrail;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
 import io.github.bucket4j.Bucket;

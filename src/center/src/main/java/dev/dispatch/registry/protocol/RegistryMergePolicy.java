@@ -1,7 +1,7 @@
 package dev.dispatch.registry.protocol;
 
 import dev.dispatch.center.registry.PlannedTermination;
-import dev.dispatch.engine.registry.protocol.RosterMergePolicy;
+import dev.dispatch.grid.registry.RosterMergePolicy;
 
 /** Also takes the later state of a planned termination. Earlier centers send and expect a class of exactly this name. */
 public class RegistryMergePolicy extends RosterMergePolicy {

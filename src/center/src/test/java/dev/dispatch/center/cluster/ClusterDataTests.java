@@ -9,7 +9,7 @@ import com.hazelcast.internal.serialization.impl.compact.SchemaWriter;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
-import dev.dispatch.engine.cluster.member.CompactType;
+import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.testing.Slow;
 import java.util.List;
 import java.util.Set;

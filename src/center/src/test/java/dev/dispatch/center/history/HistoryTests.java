@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.cluster.CenterReport;
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
-import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.console.Sections;
-import dev.dispatch.engine.cluster.TaskFailures;
+import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.dispatch.center.live.TestStompClient.Pushes;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Slow;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;

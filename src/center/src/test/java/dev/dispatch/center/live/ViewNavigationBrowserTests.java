@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.web.CenterTest;
-import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerName;
 import dev.dispatch.testing.Browser;
 import dev.dispatch.testing.NeedsBrowser;
 import org.junit.jupiter.api.AutoClose;

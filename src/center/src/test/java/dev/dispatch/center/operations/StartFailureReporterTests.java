@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.DispatchProperties.StoreType;
-import dev.dispatch.engine.settings.ListenAddress;
-import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DispatchProperties.StoreType;
+import dev.dispatch.grid.settings.ListenAddress;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.settings.StoreLocation;
 import dev.dispatch.testing.TestSettings;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.dispatch.center.patrol;
 
-import static dev.dispatch.engine.cluster.Instance.State.ACTIVE;
-import static dev.dispatch.engine.cluster.Instance.State.DRAINED;
+import static dev.dispatch.grid.cluster.Instance.State.ACTIVE;
+import static dev.dispatch.grid.cluster.Instance.State.DRAINED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,8 +10,8 @@ import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.feed.FeedEvent;
-import dev.dispatch.engine.cluster.DrainRefusedException;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.cluster.DrainRefusedException;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;

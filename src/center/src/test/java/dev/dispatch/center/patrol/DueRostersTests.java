@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.replay.TurnReport.Lateness;
-import dev.dispatch.engine.registry.protocol.RosterQuery.SweepReport;
-import dev.dispatch.engine.roster.Roster;
+import dev.dispatch.grid.registry.RosterQuery.SweepReport;
+import dev.dispatch.grid.roster.Roster;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.List;

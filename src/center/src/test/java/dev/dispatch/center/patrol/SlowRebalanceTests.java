@@ -7,7 +7,7 @@ import com.hazelcast.internal.partition.MigrationInfo;
 import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.test.Accessors;
 import dev.dispatch.center.cluster.Takeover;
-import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.List;

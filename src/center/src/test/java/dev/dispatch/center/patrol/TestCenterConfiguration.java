@@ -3,7 +3,7 @@ package dev.dispatch.center.patrol;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DispatchProperties;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.InstantSource;
@@ -18,7 +18,8 @@ import org.springframework.context.annotation.ComponentScan.Filter;
 @EnableConfigurationProperties({DispatchProperties.class, CenterProperties.class})
 @ComponentScan(
         basePackages = {
-            "dev.dispatch.engine.cluster",
+            "dev.dispatch.grid.cluster",
+            "dev.dispatch.grid.member",
             "dev.dispatch.center.cluster",
             "dev.dispatch.center.registry",
             "dev.dispatch.center.store",

@@ -13,7 +13,7 @@ import com.hazelcast.test.SplitBrainTestSupport;
 import dev.dispatch.center.feed.EventFeed;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.Rosters;
+import dev.dispatch.grid.registry.Rosters;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

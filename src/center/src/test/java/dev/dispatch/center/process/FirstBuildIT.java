@@ -32,7 +32,7 @@ class FirstBuildIT {
         Files.createDirectory(project);
         run(0, "sh", "-c", "cp -R --parents .mvn mvnw pom.xml bin src/*/pom.xml src/*/src \"$0\"", project.toString());
 
-        Path broken = Files.writeString(project.resolve("src/core/src/main/java/Broken.java"), "class {");
+        Path broken = Files.writeString(project.resolve("src/grid/src/main/java/Broken.java"), "class {");
         assertThat(run(1, build("-Xmx200m")))
                 .contains("Broken.java:[1,6]", "dispatch: the build failed; see target/build.log");
         Files.delete(broken);

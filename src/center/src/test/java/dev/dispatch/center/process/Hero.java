@@ -4,7 +4,7 @@ import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.Superhero.Activity;
 import dev.dispatch.center.superhero.Turn;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 

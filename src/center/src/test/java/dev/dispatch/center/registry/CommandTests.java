@@ -8,14 +8,13 @@ import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.registry.HeroCommand.Enlist;
 import dev.dispatch.center.superhero.HeroEnlistment;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.registry.HeapCapacity;
-import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.WorkerName;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.registry.HeapCapacity;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.InsufficientMemoryException;
 import dev.dispatch.worker.WorkersUnavailableException;
@@ -38,7 +37,7 @@ class CommandTests extends SharedClusterTest {
     void newOwnerKnowsAnswersOfCrashedOneAndNoBeatThatItIgnored() {
         TestCenter metropolis = cluster.center("Metropolis");
         Rosters rosters = gotham.bean(Rosters.class);
-        RosterClient client = gotham.bean(RosterClient.class);
+        HeroRosterClient client = gotham.bean(HeroRosterClient.class);
         String name = nameAt(metropolis, rosters);
         int key = rosters.key(name);
         Enlist enlist = new Enlist(UUID.randomUUID(), List.of(name), cluster.now(), gotham.bean(TurnRules.class));
@@ -68,7 +67,7 @@ class CommandTests extends SharedClusterTest {
     void storedNameWithNoBreakSpaceIsFoundAndTerminated() {
         String name = "Wonder\u00a0Woman";
         Enlist enlist = new Enlist(UUID.randomUUID(), List.of(name), cluster.now(), gotham.bean(TurnRules.class));
-        gotham.bean(RosterClient.class).execute(gotham.bean(Rosters.class).key(name), enlist);
+        gotham.bean(HeroRosterClient.class).execute(gotham.bean(Rosters.class).key(name), enlist);
 
         assertThat(gotham.registry().find(name))
                 .hasValueSatisfying(hero -> assertThat(hero.worker().name()).isEqualTo(name));
@@ -200,7 +199,7 @@ class CommandTests extends SharedClusterTest {
     private HeroEnlistment registry(HeapCapacity capacity, InstantSource clock) {
         HeroRegistry workers = new HeroRegistry(
                 gotham.bean(Rosters.class),
-                gotham.bean(RosterClient.class),
+                gotham.bean(HeroRosterClient.class),
                 capacity,
                 gotham.bean(TurnRules.class),
                 clock,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
-import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;

@@ -5,17 +5,16 @@ import static org.mockito.Mockito.withSettings;
 
 import com.hazelcast.core.HazelcastInstance;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.cluster.Announcements;
-import dev.dispatch.engine.cluster.Gate;
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.cluster.LocalInstance;
-import dev.dispatch.engine.registry.HeapCapacity;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.engine.settings.DispatchProperties;
-import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.grid.cluster.Announcements;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.LocalInstance;
+import dev.dispatch.grid.registry.HeapCapacity;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StoreLocation;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +62,6 @@ public final class SimulatedRegistry {
         rosters =
                 new Rosters(
                         hazelcast,
-                        null,
                         centers,
                         RegistryConfiguration.ROSTERS,
                         StoreLocation.of(properties).isPresent(),
@@ -77,7 +75,7 @@ public final class SimulatedRegistry {
                                 .getPartitionId();
                     }
                 };
-        RosterClient client = new RosterClient(rosters, centers, properties, nanoTime, parkNanos);
+        HeroRosterClient client = new HeroRosterClient(rosters, centers, properties, nanoTime, parkNanos);
         registry = new HeroRegistry(rosters, client, new HeapCapacity(centers, properties), rules, clock, event -> {});
         terminations =
                 new PlannedTerminations(hazelcast, registry, client, clock, new Announcements(hazelcast, event -> {}));

@@ -10,11 +10,10 @@ import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
 import dev.dispatch.center.registry.HeroCommand.Enlist;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.cluster.Instances;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.nio.file.Path;
@@ -49,7 +48,6 @@ class StoredAcknowledgmentTests {
         Rosters rosters =
                 new Rosters(
                         gotham.bean(HazelcastInstance.class),
-                        null,
                         gotham.bean(Instances.class),
                         RegistryConfiguration.ROSTERS,
                         true,
@@ -69,7 +67,7 @@ class StoredAcknowledgmentTests {
                         });
                     }
                 };
-        RosterClient client = new RosterClient(
+        HeroRosterClient client = new HeroRosterClient(
                 rosters, gotham.centers().instances(), properties, System::nanoTime, LockSupport::parkNanos);
         int key = rosters.key("Batman");
         Enlist enlist = new Enlist(UUID.randomUUID(), List.of("Batman"), cluster.now(), rules);
@@ -81,7 +79,7 @@ class StoredAcknowledgmentTests {
                 .hasMessageEndingWith("the change may or may not have been made");
         awaitLoaded(rosters, key);
         cluster.beat();
-        assertThat(gotham.bean(RosterClient.class).execute(key, enlist)).isEqualTo(1);
+        assertThat(gotham.bean(HeroRosterClient.class).execute(key, enlist)).isEqualTo(1);
     }
 
     private static void awaitLoaded(Rosters rosters, int key) {

@@ -10,11 +10,10 @@ import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.protocol.RosterCommand.MergeRoster;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.grid.registry.RosterCommand.MergeRoster;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSelection;
 import dev.dispatch.testing.Slow;
 import java.time.Duration;
 import java.util.Collections;
@@ -150,7 +149,7 @@ class TerminationTests extends SharedClusterTest {
     void terminationBySearchIsReportedWithItsCount() {
         gotham.enlist("Batman", "Batgirl", "BATWING", "Acrobat", "Robin", "Épée", "Le Musée");
         WorkerSelection accented = WorkerSelection.matching("É");
-        assertThat(gotham.bean(RosterClient.class).resolve(accented).values())
+        assertThat(gotham.bean(HeroRosterClient.class).resolve(accented).values())
                 .as("backups with another JDK do not search")
                 .allSatisfy(part -> assertThat(part.search()).isNull())
                 .flatExtracting(WorkerSelection::names)
@@ -161,7 +160,7 @@ class TerminationTests extends SharedClusterTest {
                 .as("repeated")
                 .isEqualTo(2);
 
-        assertThat(gotham.bean(RosterClient.class)
+        assertThat(gotham.bean(HeroRosterClient.class)
                         .resolve(WorkerSelection.matching("bat"))
                         .values())
                 .extracting(WorkerSelection::search)

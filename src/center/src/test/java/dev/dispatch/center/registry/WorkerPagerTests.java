@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.dispatch.center.patrol.SharedClusterTest;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.registry.RosterClient;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.registry.WorkerPage;
-import dev.dispatch.engine.registry.WorkerPager;
-import dev.dispatch.engine.roster.WorkerOrder;
-import dev.dispatch.engine.roster.WorkerQuery;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.registry.WorkerPager;
+import dev.dispatch.grid.roster.WorkerOrder;
+import dev.dispatch.grid.roster.WorkerQuery;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.time.Duration;
@@ -33,7 +32,7 @@ class WorkerPagerTests extends SharedClusterTest {
     void pagesEqualThoseOfAFullSort() {
         WorkerPager pager = new WorkerPager(
                 gotham.bean(Rosters.class),
-                gotham.bean(RosterClient.class),
+                gotham.bean(HeroRosterClient.class),
                 Superhero.TYPE.sortKeys(),
                 new Semaphore(HEROES));
         gotham.heroes().enlist(HEROES);
@@ -69,7 +68,7 @@ class WorkerPagerTests extends SharedClusterTest {
     void deepPagesAreRefusedWhileOthersAreSearched() {
         WorkerPager pager = new WorkerPager(
                 gotham.bean(Rosters.class),
-                gotham.bean(RosterClient.class),
+                gotham.bean(HeroRosterClient.class),
                 Superhero.TYPE.sortKeys(),
                 new Semaphore(0));
         WorkerQuery query = new WorkerQuery("", WorkerOrder.NAME, false, null);

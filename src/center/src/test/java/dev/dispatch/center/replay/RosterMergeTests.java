@@ -9,8 +9,8 @@ import static dev.dispatch.center.replay.TestRosters.terminate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSelection;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;

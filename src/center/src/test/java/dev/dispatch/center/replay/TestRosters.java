@@ -3,12 +3,12 @@ package dev.dispatch.center.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.roster.MembershipView;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.WorkerOrder;
-import dev.dispatch.engine.roster.WorkerQuery;
-import dev.dispatch.engine.roster.WorkerSelection;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.MembershipView;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.WorkerOrder;
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -13,10 +13,9 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.Roster.UnsavedChanges;
-import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

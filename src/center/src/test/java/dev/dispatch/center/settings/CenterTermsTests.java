@@ -2,7 +2,7 @@ package dev.dispatch.center.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.dispatch.engine.settings.Terms;
+import dev.dispatch.grid.settings.Terms;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

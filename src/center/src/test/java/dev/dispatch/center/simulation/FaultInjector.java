@@ -6,10 +6,10 @@ import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.Operation.Beat;
 import dev.dispatch.center.simulation.Operation.Merge;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.RosterSnapshot;
-import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.RosterSnapshot;
+import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -30,7 +30,7 @@ final class FaultInjector {
         if (planted == Fault.BACKUP_SKIPS_BEAT && isBackup && operation instanceof Beat && simulation.oneIn(50)) {
             return null;
         }
-        RosterSnapshot before = replica.snapshot();
+        HeroRoster.Extras before = replica.extras();
         Object answer = (operation instanceof Merge merge ? adapt(merge, replica) : operation).run(replica);
         replica.changed();
         if (planted == Fault.EPOCH_SKIPPED && operation instanceof Beat) {
@@ -52,7 +52,7 @@ final class FaultInjector {
         } else if (planted == Fault.MERGE_REVIVES_FALLEN) {
             TombstoneColumns none = new TombstoneColumns(new String[0], new long[0], new long[0], new int[0]);
             List.of(merging, replica)
-                    .forEach(side -> rebuild(side, side.snapshot().epoch(), none, hero -> true));
+                    .forEach(side -> rebuild(side, side.extras().epoch(), none, hero -> true));
         }
         return new Merge(merging);
     }
@@ -61,7 +61,7 @@ final class FaultInjector {
     private static void drop(Replica one, Replica other, BiPredicate<WorkerSnapshot, WorkerSnapshot> loses) {
         for (Replica side : List.of(one, other)) {
             HeroRoster rivals = (side == one ? other : one).roster();
-            rebuild(side, side.snapshot().epoch(), side.roster().extras().fallen(), hero -> {
+            rebuild(side, side.extras().epoch(), side.roster().extras().fallen(), hero -> {
                 WorkerSnapshot rival = rivals.find(hero.name());
                 return rival == null || !loses.test(hero, rival);
             });
@@ -74,19 +74,21 @@ final class FaultInjector {
         HeroRoster other = HeroRoster.of(
                 Superhero.TYPE,
                 new RosterSnapshot(
-                        epoch,
-                        state.placements(),
                         new String[0],
-                        new int[0],
                         new int[0],
                         new long[0],
                         new long[0],
                         state.terminated(),
                         state.commands(),
                         state.commandsAt(),
-                        state.answers(),
-                        state.changes()),
-                new HeroRoster.Extras(new int[0], fallen));
+                        state.answers()),
+                new HeroRoster.Extras(
+                        new int[0],
+                        fallen,
+                        epoch,
+                        replica.extras().placements(),
+                        new int[0],
+                        replica.extras().changes()));
         replica.roster().living().stream().filter(isKept).forEach(other::restore);
         replica.roster = other;
         replica.changed();
@@ -98,7 +100,7 @@ final class FaultInjector {
             replica.changed();
         } else if (planted == Fault.CHANGES_LOST_BY_NEW_OWNER) {
             HeroRoster roster = replica.roster();
-            for (Placement home : replica.snapshot().placements()) {
+            for (Placement home : replica.extras().placements()) {
                 var unused = roster.markSaved(home.centerId(), roster.position(), true);
             }
             replica.changed();

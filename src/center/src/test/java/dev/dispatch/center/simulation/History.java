@@ -1,6 +1,6 @@
 package dev.dispatch.center.simulation;
 
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one side of a split must remember about one partition. A split copies it, and a merge unites both copies.
  *
- * <p>A later namesake supersedes an incarnation, as in {@link dev.dispatch.engine.roster.Roster#merge}.
+ * <p>A later namesake supersedes an incarnation, as in {@link dev.dispatch.grid.roster.Roster#merge}.
  */
 final class History {
     /** A hero from its enlistment to its end. */

@@ -6,10 +6,9 @@ import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.replay.TurnReport;
 import dev.dispatch.center.simulation.History.Incarnation;
 import dev.dispatch.center.superhero.Turn;
-import dev.dispatch.engine.roster.Placement;
-import dev.dispatch.engine.roster.RosterSnapshot;
-import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -167,7 +166,7 @@ final class Invariants {
             }
         }
         require(report.turns() == turns, Invariant.TURNS_COUNT_ONCE, turns, "turns were reported as", report.turns());
-        checkHome(owner, before.snapshot(), replica.snapshot());
+        checkHome(owner, before.extras(), replica.extras());
     }
 
     void checkFall(Incarnation incarnation, int turns, HeroRoster roster) {
@@ -192,7 +191,7 @@ final class Invariants {
         require(!waited, Invariant.NO_HERO_WAITS, incarnation, "waited for ms:", now - since);
     }
 
-    private static void checkHome(SimulatedCenter owner, RosterSnapshot before, RosterSnapshot after) {
+    private static void checkHome(SimulatedCenter owner, HeroRoster.Extras before, HeroRoster.Extras after) {
         UUID from = home(before);
         UUID to = home(after);
         boolean moved = from != null && !from.equals(to);
@@ -229,9 +228,9 @@ final class Invariants {
         if (command.command() instanceof HeroCommand.Enlist enlist) {
             noteEnlistment(history, command, enlist.now(), before, replica);
         }
-        int epoch = before.snapshot().epoch();
+        int epoch = before.extras().epoch();
         boolean stays =
-                home(before.snapshot()) == null || epoch == replica.snapshot().epoch();
+                home(before.extras()) == null || epoch == replica.extras().epoch();
         require(stays, Invariant.EPOCH_COUNTS_MOVES, command, "changed the epoch");
     }
 
@@ -412,7 +411,7 @@ final class Invariants {
                 require(agrees, Invariant.REPLICAS_AGREE, backup, "differs at rest:", copy, replica);
             }
             replica.plans.values().forEach(this::checkLateUndo);
-            UUID home = home(replica.snapshot());
+            UUID home = home(replica.extras());
             boolean empty = replica.roster().size() == 0;
             require(empty || row.get(0).id.equals(home), Invariant.OWNER_IS_HOME, row.get(0), "is not the home");
             for (WorkerSnapshot hero : replica.roster().living()) {
@@ -465,7 +464,7 @@ final class Invariants {
         });
     }
 
-    private static @Nullable UUID home(RosterSnapshot roster) {
+    private static @Nullable UUID home(HeroRoster.Extras roster) {
         List<Placement> placements = roster.placements();
         return placements.isEmpty()
                 ? null

@@ -6,7 +6,7 @@ import dev.dispatch.center.registry.HeroCommand;
 import dev.dispatch.center.registry.PlannedTermination;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.protocol.RosterCommand;
+import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.registry.protocol.RegistryMergePolicy;
 import java.util.List;
 import java.util.UUID;
@@ -123,7 +123,7 @@ interface Operation {
     }
 
     /** Records what a center has saved. */
-    record MarkSaved(RosterCommand.MarkSaved command) implements Operation {
+    record MarkSaved(HeroCommand.MarkSaved command) implements Operation {
         @Override
         public @Nullable Boolean run(Replica replica) {
             return command.process(replica.rosterEntry());

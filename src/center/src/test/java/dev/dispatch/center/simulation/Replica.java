@@ -2,11 +2,11 @@ package dev.dispatch.center.simulation;
 
 import dev.dispatch.center.registry.PlannedTermination;
 import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.replay.WriteBehindLog.ChangeColumns;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.roster.Roster;
-import dev.dispatch.engine.roster.RosterSnapshot;
-import dev.dispatch.engine.roster.RosterSnapshot.ChangeColumns;
-import dev.dispatch.engine.roster.RosterSnapshot.TombstoneColumns;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterSnapshot;
+import dev.dispatch.grid.roster.RosterSnapshot.TombstoneColumns;
 import java.util.AbstractMap;
 import java.util.Arrays;
 import java.util.Map;
@@ -61,6 +61,10 @@ final class Replica {
         return snapshot;
     }
 
+    HeroRoster.Extras extras() {
+        return (roster == null ? new HeroRoster(Superhero.TYPE) : roster).extras();
+    }
+
     void changed() {
         snapshot = null;
     }
@@ -95,7 +99,7 @@ final class Replica {
 
     /** Equal for equal contents, whatever their order. */
     long digest() {
-        ChangeColumns changes = snapshot().changes();
+        ChangeColumns changes = extras().changes();
         int unsaved = changes == null
                 ? 0
                 : Objects.hash(
@@ -116,7 +120,7 @@ final class Replica {
                 i -> Objects.hash(
                         roster.names()[i],
                         roster.turns()[i],
-                        roster.enlistedInEpoch()[i],
+                        extras.enlistedInEpoch()[i],
                         roster.nextTurnAt()[i],
                         roster.enlistedAt()[i],
                         Arrays.hashCode(Arrays.copyOfRange(extras.states(), i * width, (i + 1) * width))));
@@ -128,8 +132,8 @@ final class Replica {
                 commands,
                 digest(roster.terminated()),
                 digest(extras.fallen()),
-                roster.epoch(),
-                roster.placements());
+                extras.epoch(),
+                extras.placements());
     }
 
     private static long digest(TombstoneColumns ends) {
@@ -152,7 +156,7 @@ final class Replica {
                 .formatted(
                         version,
                         complete ? "" : " (incomplete)",
-                        snapshot().epoch(),
+                        extras().epoch(),
                         roster().living(),
                         Arrays.toString(snapshot().terminated().names()),
                         Arrays.toString(roster().extras().fallen().names()));

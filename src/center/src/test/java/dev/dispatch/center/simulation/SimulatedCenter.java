@@ -1,7 +1,7 @@
 package dev.dispatch.center.simulation;
 
 import dev.dispatch.center.patrol.SimulatedPatrol;
-import dev.dispatch.engine.cluster.member.SimulatedClock;
+import dev.dispatch.grid.member.SimulatedClock;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

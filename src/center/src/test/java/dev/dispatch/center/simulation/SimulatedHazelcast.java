@@ -14,9 +14,9 @@ import dev.dispatch.center.registry.PlannedTermination.MergeTermination;
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.simulation.Operation.Command;
 import dev.dispatch.center.simulation.Operation.Query;
-import dev.dispatch.engine.registry.protocol.RosterCommand;
-import dev.dispatch.engine.registry.protocol.RosterQuery;
-import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
 import java.lang.reflect.Proxy;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -100,7 +100,7 @@ final class SimulatedHazelcast {
             return new Command(enlist.command(), simulation.clients.madeAt(enlist.command()), attempt);
         } else if (command instanceof RosterCommand.Terminate terminate) {
             return new Command(terminate.command(), simulation.clients.madeAt(terminate.command()), terminate);
-        } else if (command instanceof RosterCommand.MarkSaved saved) {
+        } else if (command instanceof HeroCommand.MarkSaved saved) {
             return new Operation.MarkSaved(saved);
         } else if (command instanceof RosterCommand.LoadRoster load) {
             return new Operation.Load((HeroRoster) load.loaded());

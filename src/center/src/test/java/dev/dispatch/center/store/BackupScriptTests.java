@@ -6,10 +6,10 @@ import static dev.dispatch.testing.PostgresqlServer.USER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.process.Answer;
-import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.sql.ConnectionPool;
-import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.ConnectionPool;
+import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
-import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.ConnectionPool;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.sql.ConnectionPool;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.testing.Slow;
 import dev.dispatch.worker.WorkersUnavailableException;

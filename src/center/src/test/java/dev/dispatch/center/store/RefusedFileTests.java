@@ -4,12 +4,12 @@ import static dev.dispatch.center.replay.TestRosters.RULES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.dispatch.engine.roster.RosterId;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.ConnectionPool;
-import dev.dispatch.engine.sql.Dialect;
-import dev.dispatch.engine.sql.StoreException;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.sql.ConnectionPool;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.Mount;
 import dev.dispatch.testing.Slow;
 import java.io.IOException;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.TurnRules;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.sql.ConnectionPool;
-import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.ConnectionPool;
+import dev.dispatch.grid.sql.Dialect;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
-import dev.dispatch.engine.roster.WorkerSnapshot;
-import dev.dispatch.engine.save.StoreStatus;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.store.StoreStatus;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;

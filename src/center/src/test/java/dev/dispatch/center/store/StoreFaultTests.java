@@ -7,11 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.patrol.TestCenter;
 import dev.dispatch.center.patrol.TestCluster;
-import dev.dispatch.engine.registry.Rosters;
-import dev.dispatch.engine.save.StoreStatus;
-import dev.dispatch.engine.settings.StartRefusedException;
-import dev.dispatch.engine.sql.ConnectionPool;
-import dev.dispatch.engine.sql.Dialect;
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.sql.ConnectionPool;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.store.StoreStatus;
 import dev.dispatch.testing.PatientWaits;
 import dev.dispatch.testing.PostgresqlServer;
 import dev.dispatch.testing.Slow;

@@ -11,8 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.replay.HeroRoster;
 import dev.dispatch.center.superhero.Superhero.Activity;
-import dev.dispatch.engine.roster.Tombstone;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

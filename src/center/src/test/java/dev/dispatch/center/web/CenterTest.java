@@ -2,7 +2,7 @@ package dev.dispatch.center.web;
 
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.registry.HeroRegistry;
-import dev.dispatch.engine.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSelection;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.dispatch.center.feed.FeedEvent;
-import dev.dispatch.engine.roster.WorkerOrder;
+import dev.dispatch.grid.roster.WorkerOrder;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -13,7 +13,7 @@ import dev.dispatch.center.registry.HeroRegistry;
 import dev.dispatch.center.web.BadRequest;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.RequestAuditor;
-import dev.dispatch.engine.cluster.DrainRefusedException;
+import dev.dispatch.grid.cluster.DrainRefusedException;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.Explode;

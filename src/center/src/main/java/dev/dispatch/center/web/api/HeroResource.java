@@ -2,8 +2,8 @@ package dev.dispatch.center.web.api;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.registry.LocatedWorker;
-import dev.dispatch.engine.roster.WorkerSnapshot;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.roster.WorkerSnapshot;
 import java.time.Instant;
 import java.util.UUID;
 

@@ -2,9 +2,9 @@ package dev.dispatch.center.web.api;
 
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.superhero.Superhero;
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.roster.WorkerOrder;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.roster.WorkerOrder;
+import dev.dispatch.grid.settings.DispatchProperties;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.PathItem.HttpMethod;
 import io.swagger.v3.oas.models.info.Info;

@@ -1,7 +1,7 @@
 package dev.dispatch.center.web.api;
 
 import dev.dispatch.center.web.BadRequest;
-import dev.dispatch.engine.registry.PageRequest;
+import dev.dispatch.grid.registry.PageRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.Arrays;

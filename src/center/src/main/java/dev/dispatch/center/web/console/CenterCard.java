@@ -2,8 +2,8 @@ package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.cluster.Center;
 import dev.dispatch.center.superhero.CountFormat;
-import dev.dispatch.engine.cluster.Instance;
-import dev.dispatch.engine.settings.StoreLocation;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.settings.StoreLocation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

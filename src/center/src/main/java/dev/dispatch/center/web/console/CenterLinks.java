@@ -2,7 +2,7 @@ package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.cluster.Centers;
 import dev.dispatch.center.web.security.AllowedHosts;
-import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.grid.cluster.Instance;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.dispatch.center.registry.PlannedTerminations;
 import dev.dispatch.center.settings.CenterProperties;
 import dev.dispatch.center.web.Page;
 import dev.dispatch.center.web.security.Role;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.InstantSource;
 import org.springframework.ui.Model;

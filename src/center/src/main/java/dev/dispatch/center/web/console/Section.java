@@ -3,7 +3,7 @@ package dev.dispatch.center.web.console;
 import dev.dispatch.center.feed.FeedEvent;
 import dev.dispatch.center.web.EventTypes;
 import dev.dispatch.center.web.HeroView;
-import dev.dispatch.engine.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.dispatch.center.web.console;
 
 import dev.dispatch.center.cluster.TakeoverSummary;
 import dev.dispatch.center.superhero.CountFormat;
-import dev.dispatch.engine.roster.Placement;
+import dev.dispatch.grid.roster.Placement;
 import java.util.List;
 import java.util.stream.Stream;
 

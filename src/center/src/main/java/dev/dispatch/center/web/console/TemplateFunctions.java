@@ -1,8 +1,8 @@
 package dev.dispatch.center.web.console;
 
+import dev.dispatch.center.cluster.City;
 import dev.dispatch.center.superhero.Superhero;
 import dev.dispatch.center.web.HeroPath;
-import dev.dispatch.engine.cluster.City;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

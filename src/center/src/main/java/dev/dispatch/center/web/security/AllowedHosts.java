@@ -1,7 +1,7 @@
 package dev.dispatch.center.web.security;
 
 import dev.dispatch.center.settings.CenterProperties;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DispatchProperties;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
 import java.net.URI;

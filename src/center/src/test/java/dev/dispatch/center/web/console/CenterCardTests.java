@@ -3,7 +3,7 @@ package dev.dispatch.center.web.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.cluster.Center;
-import dev.dispatch.engine.cluster.Instance;
+import dev.dispatch.grid.cluster.Instance;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

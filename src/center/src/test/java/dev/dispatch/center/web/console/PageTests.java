@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.center.web.CenterTest;
 import dev.dispatch.center.web.Visitor;
-import dev.dispatch.engine.settings.DispatchProperties;
+import dev.dispatch.grid.settings.DispatchProperties;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.regex.Matcher;

@@ -3,7 +3,7 @@ package dev.dispatch.center.web.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.dispatch.center.cluster.TakeoverSummary;
-import dev.dispatch.engine.roster.Placement.Reason;
+import dev.dispatch.grid.roster.Placement.Reason;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;

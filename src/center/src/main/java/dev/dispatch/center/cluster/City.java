@@ -1,0 +1,19 @@
+package dev.dispatch.center.cluster;
+
+import java.util.List;
+
+/** The names of centers that are started without one. */
+public final class City {
+
+    public static final List<String> ALL = List.of(("Gotham, Metropolis, Capitol, Star City, Central City, "
+                    + "Coast City, Keystone City, Bludhaven, Smallville, Fawcett City, Gateway City, Hub City, Midway City, Opal City, Ivy Town, "
+                    + "National City, Dakota City, Happy Harbor, Blue Valley, Calvin City, Platinum Flats")
+            .split(", "));
+
+    private City() {}
+
+    /** The index of a city in the list; -1 for other cities. */
+    public static int place(String city) {
+        return ALL.indexOf(city);
+    }
+}

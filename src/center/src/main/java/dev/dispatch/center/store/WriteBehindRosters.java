@@ -1,0 +1,287 @@
+package dev.dispatch.center.store;
+
+import dev.dispatch.center.registry.HeroCommand;
+import dev.dispatch.center.replay.HeroRoster;
+import dev.dispatch.center.replay.UnsavedChanges;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.store.LostRowCheck;
+import dev.dispatch.grid.store.ServedRosters;
+import dev.dispatch.grid.store.StoreLoop;
+import dev.dispatch.grid.store.StoreTable.Row;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads and saves the rosters of a {@link WriteBehindLoop}. Round trips to the database and to other instances grow with the number of rows, not
+ * with that of rosters. Not thread-safe.
+ */
+final class WriteBehindRosters {
+    private static final long RETRY_MILLIS = 60_000;
+
+    /** Bounds the memory if the store rejects the ends of all workers. */
+    private static final int MAX_REJECTED_ENDS = 100_000;
+
+    private static final Logger log = LoggerFactory.getLogger(WriteBehindRosters.class);
+
+    private record Name(RosterId roster, String worker) {}
+
+    private final WriteBehindTable table;
+    private final ServedRosters rosters;
+    private final LostRowCheck lostRows;
+    private final InstantSource clock;
+    private final Runnable progress;
+
+    /** The living and ended workers that the store rejects. */
+    private final Map<Name, WorkerSnapshot> rejected = new HashMap<>();
+
+    private long retriedAt;
+
+    /** Rosters that need a full save because of the store, such as after it has lost rows. */
+    private final Set<RosterId> pendingFullSaves = new HashSet<>();
+
+    /** Rosters are saved round-robin. The next batch begins after this roster. */
+    private RosterId cursor = new RosterId("", -1);
+
+    /** Calls {@code progress} after each batch. */
+    WriteBehindRosters(
+            WriteBehindTable table,
+            ServedRosters rosters,
+            LostRowCheck lostRows,
+            InstantSource clock,
+            Runnable progress) {
+        this.table = table;
+        this.rosters = rosters;
+        this.lostRows = lostRows;
+        this.clock = clock;
+        this.progress = progress;
+    }
+
+    void requireFullSave(Set<RosterId> ids) {
+        pendingFullSaves.addAll(ids);
+    }
+
+    boolean hasPendingFullSaves() {
+        return !pendingFullSaves.isEmpty();
+    }
+
+    /** Up to {@code limit} unsaved changes of each roster. Rosters that are not loaded have no answer. */
+    Map<RosterId, UnsavedChanges> findUnsaved(Collection<RosterId> ids, int limit) {
+        Map<String, Set<Integer>> keys = ServedRosters.keysByKind(ids);
+        Map<RosterId, UnsavedChanges> unsaved = new HashMap<>();
+        askAll(keys, (kind, ofKind) -> rosters.of(kind).submit(ofKind, new HeroCommand.FindUnsaved(limit)))
+                .forEach((kind, answer) ->
+                        answer.forEach((key, changes) -> unsaved.put(new RosterId(kind, key), changes)));
+        return unsaved;
+    }
+
+    /** Creates rosters from the store, unless they exist. Leaves out the rest when {@code isCancelled}. */
+    void load(Set<RosterId> ids, BooleanSupplier isCancelled) {
+        try {
+            table.load(ids, clock.millis(), loaded -> {
+                if (isCancelled.getAsBoolean()) {
+                    throw new CancellationException();
+                }
+                progress.run();
+                return askAll(loaded, this::load).values().stream().reduce(0, Integer::sum);
+            });
+        } catch (CancellationException e) {
+            log.debug("Stopped loading", e);
+        }
+    }
+
+    private CompletionStage<Integer> load(RosterId id, Roster roster) {
+        int size = roster.size();
+        lostRows.loaded(id, roster);
+        return rosters.of(id.kind()).load(id.key(), roster).thenApply(isNew -> isNew ? size : 0);
+    }
+
+    /** Forgets the rosters that have moved away, and returns how many workers of the others the store rejects. */
+    int retain(Set<RosterId> own) {
+        pendingFullSaves.retainAll(own);
+        rejected.keySet().removeIf(name -> !own.contains(name.roster()));
+        return rejected.size();
+    }
+
+    /**
+     * Saves the next part of the {@code reported} changes, in batches. It returns between two batches if {@code isLate} says so.
+     *
+     * @return whether to call again at once. False if no roster has recorded its save, because the next call would only repeat it
+     */
+    boolean saveNext(Map<RosterId, UnsavedChanges> reported, BooleanSupplier isLate) {
+        Set<RosterId> whole = incomplete(reported);
+        whole.addAll(pendingFullSaves);
+        saveFully(whole);
+        boolean isRecorded = false;
+        boolean hasMore = false;
+        for (Iterator<List<RosterId>> batches = batches(reported).iterator(); batches.hasNext(); ) {
+            List<RosterId> batch = batches.next();
+            Map<RosterId, UnsavedChanges> changes = findUnsaved(batch, table.batchSize());
+            writeChanges(changes);
+            Map<RosterId, Boolean> recorded = askAll(changes, (id, saved) -> markSaved(id, saved.upTo(), false));
+            changes.keySet().removeIf(id -> !recorded.getOrDefault(id, false));
+            cursor = batch.get(batch.size() - 1);
+            isRecorded |= !changes.isEmpty();
+            hasMore |= changes.values().stream().anyMatch(each -> each.upTo() < each.end());
+            if (isRecorded && batches.hasNext() && isLate.getAsBoolean()) {
+                return true;
+            }
+        }
+        return hasMore;
+    }
+
+    /** Tries rejected workers again, because somebody may have mended the store: once a minute, or {@code atOnce}. */
+    void retryRejected(boolean atOnce) {
+        long now = clock.millis();
+        if (!rejected.isEmpty() && (atOnce || Math.abs(now - retriedAt) >= RETRY_MILLIS)) {
+            List<Name> some =
+                    rejected.keySet().stream().limit(Database.MAX_REJECTED).toList();
+            write(some.stream()
+                    .collect(Collectors.groupingBy(
+                            Name::roster, Collectors.mapping(rejected::get, Collectors.toList()))));
+            // The others follow at once if the store accepts these
+            retriedAt = some.stream().anyMatch(rejected::containsKey) ? now : retriedAt;
+        }
+    }
+
+    private static Set<RosterId> incomplete(Map<RosterId, UnsavedChanges> reported) {
+        return reported.entrySet().stream()
+                .filter(roster -> roster.getValue().incomplete())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Groups the rosters that list all their changes. A group has the changes for one statement, or is a single roster. */
+    private List<List<RosterId>> batches(Map<RosterId, UnsavedChanges> reported) {
+        Map<RosterId, Long> changed = new TreeMap<>(
+                Comparator.comparing((RosterId id) -> id.compareTo(cursor) <= 0).thenComparing(id -> id));
+        reported.forEach((id, changes) -> {
+            if (changes.waiting() > 0 && !changes.incomplete()) {
+                changed.put(id, changes.waiting());
+            }
+        });
+        return ServedRosters.batches(changed, table.batchSize());
+    }
+
+    /** Saves all workers of these rosters, whether they have changed or not. */
+    private void saveFully(Set<RosterId> ids) {
+        Iterator<RosterId> rest = new TreeSet<>(ids).iterator();
+        while (rest.hasNext()) {
+            long now = clock.millis();
+            Map<RosterId, UnsavedChanges> batch = new HashMap<>();
+
+            for (int rows = 0; rest.hasNext() && rows < table.batchSize(); ) {
+                RosterId id = rest.next();
+                HeroRoster roster = (HeroRoster) rosters.of(id.kind()).copy(id.key());
+                if (roster != null) {
+                    UnsavedChanges changes = withUnlisted(roster, pendingFullSaves.contains(id));
+                    batch.put(id, changes);
+
+                    rows += changes.workers().size();
+                }
+            }
+            writeChanges(batch);
+            endMissing(batch, now);
+            askAll(batch, (id, copy) -> markSaved(id, copy.upTo(), copy.incomplete()));
+            pendingFullSaves.removeAll(batch.keySet());
+        }
+    }
+
+    /** All changes of a roster, after the living workers that the store may lack. */
+    private static UnsavedChanges withUnlisted(HeroRoster roster, boolean isFullSave) {
+        UnsavedChanges listed = roster.unsaved(Integer.MAX_VALUE);
+        Stream<WorkerSnapshot> unlisted = isFullSave || listed.incomplete() ? roster.living().stream() : Stream.empty();
+        return listed.with(Stream.concat(unlisted, listed.workers().stream()).toList());
+    }
+
+    /** A change log that has overflowed has forgotten which workers ended. So this ends each row whose worker is not in the full copy. */
+    private void endMissing(Map<RosterId, UnsavedChanges> copies, long copiedAt) {
+        copies.forEach((id, copy) -> {
+            if (copy.overflowed()) {
+                Map<String, Long> living = copy.workers().stream()
+                        .filter(WorkerSnapshot::isAlive)
+                        .collect(Collectors.toMap(WorkerSnapshot::name, WorkerSnapshot::enlistedAt, Math::max));
+                rejected.keySet().removeIf(name -> name.roster().equals(id) && !living.containsKey(name.worker()));
+                table.endMissing(id, living, copiedAt);
+            }
+        });
+    }
+
+    private void writeChanges(Map<RosterId, UnsavedChanges> batch) {
+        Map<RosterId, List<WorkerSnapshot>> workers = new HashMap<>();
+
+        batch.forEach((id, changes) -> {
+            if (!changes.workers().isEmpty()) {
+                workers.put(id, changes.workers());
+            }
+        });
+        write(workers);
+    }
+
+    private void write(Map<RosterId, List<WorkerSnapshot>> workers) {
+        // The backups must have the changes before the store does, because a saved end or enlistment cannot be undone.
+        // This empty command reaches the backups after the changes, so its answer confirms them
+        askAll(workers, (id, unused) -> markSaved(id, 0, false));
+        Map<Row, String> rejections = table.save(workers);
+        Set<Name> refused = new HashSet<>();
+        rejections.forEach((row, reason) -> refused.add(reject(row, reason)));
+        workers.forEach((id, saved) -> saved.forEach(worker -> {
+            Name name = new Name(id, worker.name());
+            if (!refused.contains(name)) {
+                rejected.remove(name);
+                lostRows.saved(id, worker);
+            }
+        }));
+        progress.run();
+    }
+
+    private Name reject(Row row, String reason) {
+        WorkerSnapshot worker = row.worker();
+        Name name = new Name(row.roster(), worker.name());
+
+        boolean isKept = worker.isAlive() || rejected.size() < MAX_REJECTED_ENDS;
+        if ((isKept ? rejected.put(name, worker) : rejected.remove(name)) == null) {
+            StoreLoop.logRejection(table, row, reason);
+        }
+        return name;
+    }
+
+    private CompletionStage<Boolean> markSaved(RosterId id, long position, boolean all) {
+        return rosters.submit(
+                        id, new HeroCommand.MarkSaved(rosters.of(id.kind()).localInstanceId(), position, all))
+                .thenApply(Boolean.TRUE::equals);
+    }
+
+    /** Sends all questions before it waits for the first answer. */
+    private static <K, V, R extends @Nullable Object> Map<K, R> askAll(
+            Map<K, V> subjects, BiFunction<K, V, CompletionStage<R>> question) {
+        Map<K, CompletionStage<R>> pending = new HashMap<>();
+        subjects.forEach((key, value) -> pending.put(key, question.apply(key, value)));
+        Map<K, R> answers = new HashMap<>();
+        pending.forEach((key, answer) -> answers.put(
+                key,
+                answer.toCompletableFuture().orTimeout(10, TimeUnit.SECONDS).join()));
+        return answers;
+    }
+}

@@ -1,8 +1,0 @@
-package dev.dispatch.engine.cluster;
-
-/** An instance cannot be drained or resumed. The message is for users, and says what to do. */
-public class DrainRefusedException extends RuntimeException {
-    DrainRefusedException(String message) {
-        super(message);
-    }
-}

@@ -1,5 +1,0 @@
-/** What rosters remember for operators: the attempts of each worker, the causes of failures, and the last hour in figures. */
-@NullMarked
-package dev.dispatch.engine.history;
-
-import org.jspecify.annotations.NullMarked;

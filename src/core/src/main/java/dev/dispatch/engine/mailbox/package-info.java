@@ -1,8 +1,0 @@
-/**
- * Messages and the containers in which a roster keeps them: mailboxes, dead letters, idempotency keys and the replies to calls.
- * Plain Java, which knows nothing of workers. {@code roster.application.MessageHandler} has the rules.
- */
-@NullMarked
-package dev.dispatch.engine.mailbox;
-
-import org.jspecify.annotations.NullMarked;

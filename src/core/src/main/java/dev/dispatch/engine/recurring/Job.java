@@ -1,4 +1,0 @@
-package dev.dispatch.engine.recurring;
-
-/** The stored state of a job. It has no schedule, because the code of each instance declares that. */
-public record Job(String name) {}

@@ -1,8 +1,0 @@
-/**
- * Runs the {@code @Recurring} methods of an application as the workers of one kind, so a further job costs only one more worker.
- * Begin with {@link dev.dispatch.engine.recurring.JobWorker}.
- */
-@NullMarked
-package dev.dispatch.engine.recurring;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.dispatch.engine.roster.application;
-
-/** The estimated heap for one replica of a roster, by what fills it. {@code messages} includes their keys, replies and follow-ups. */
-public record RosterBytes(long workers, long messages, long deadLetters) {
-    public long total() {
-        return workers + messages + deadLetters;
-    }
-}

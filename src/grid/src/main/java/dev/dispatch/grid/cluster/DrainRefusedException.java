@@ -1,0 +1,8 @@
+package dev.dispatch.grid.cluster;
+
+/** An instance cannot be drained or resumed. The message is for users, and says what to do. */
+public class DrainRefusedException extends RuntimeException {
+    DrainRefusedException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,75 @@
+package dev.dispatch.grid.cluster;
+
+import dev.dispatch.grid.member.InstanceDirectory;
+import dev.dispatch.grid.member.MemberTls;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.ListenAddress;
+import dev.dispatch.grid.settings.Terms;
+import java.util.HexFormat;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Decides whether members use TLS, and with which key. */
+@Configuration(proxyBeanMethods = false)
+class TlsConfiguration {
+    private static final Logger log = LoggerFactory.getLogger(TlsConfiguration.class);
+
+    /** Null without TLS. */
+    @Bean
+    @Nullable
+    MemberTls memberTls(
+            DispatchProperties properties,
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<InstanceDirectory> directories,
+            PasswordKey password) {
+        boolean beyondLoopback = !ListenAddress.bindAddress(properties).isLoopbackAddress();
+        String bundle = properties.cluster().sslBundle();
+        if (!Objects.requireNonNullElse(properties.cluster().tls(), beyondLoopback || bundle != null)) {
+            if (beyondLoopback) {
+                allowPlainText(properties);
+            }
+            return null;
+        }
+        if (bundle != null) {
+            return MemberTls.ofBundle(bundles.getIfAvailable(DefaultSslBundleRegistry::new), bundle);
+        }
+        // By the settings alone: an outage of the database must not change which secret counts
+        InstanceDirectory directory = directories.getIfAvailable();
+        if (directory != null) {
+            return MemberTls.ofSecret(
+                    directory.secret(),
+                    "database, and the same secret in its table dispatch_cluster (if this database is a copy, as for staging, just empty its table dispatch_instances)");
+        }
+        if (properties.password() == null) {
+            ListenAddress.requireUsable(properties);
+            throw new InvalidSettingsException(
+                    "dispatch.cluster.tls",
+                    true,
+                    Terms.of("needs a key; set dispatch.password or dispatch.cluster.ssl-bundle"));
+        }
+        return MemberTls.ofSecret(HexFormat.of().parseHex(password.derive("tls")), "dispatch.password");
+    }
+
+    private static void allowPlainText(DispatchProperties properties) {
+        if (properties.cluster().discovery() == DispatchProperties.Discovery.DATABASE
+                && properties.password() == null) {
+            throw new InvalidSettingsException(
+                    "dispatch.cluster.tls",
+                    false,
+                    "must be true with the discovery database, unless dispatch.password is set");
+        }
+        ListenAddress.requireUsable(properties);
+        log.warn(
+                Terms.of(
+                        "dispatch.cluster.tls=false: each host that reaches port {} can join the cluster and read its traffic; stop all instances, and set it to true"),
+                properties.cluster().port());
+    }
+}

@@ -1,0 +1,35 @@
+package dev.dispatch.grid.member.transport;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Runs a task some time after it is set, however often it is set meanwhile. It uses the timer of the JVM, which outlives a member. Thread-safe. */
+final class Alarm {
+    private final Executor timer;
+    private final Runnable task;
+    private final AtomicBoolean isSet = new AtomicBoolean();
+
+    /** The task must not block. */
+    Alarm(long delayMillis, Runnable task) {
+        this.timer = CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, Runnable::run);
+        this.task = task;
+    }
+
+    void set() {
+        if (!isSet.getAndSet(true)) {
+            try {
+                timer.execute(this::ring);
+            } catch (OutOfMemoryError e) {
+                isSet.set(false); // or it would never ring again
+                throw e;
+            }
+        }
+    }
+
+    private void ring() {
+        isSet.set(false);
+        task.run();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.dispatch.grid.registry;
+
+import com.hazelcast.core.ReadOnly;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/** A command that changes nothing, so that only the owner of a roster executes it. */
+public interface RosterQuery<R> extends RosterCommand<R>, ReadOnly {
+    /** Asks for the first workers of a query. */
+    record SelectWorkers(WorkerQuery query, int limit) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            return roster.select(query, limit);
+        }
+    }
+
+    /** Asks for about every {@code step}-th worker of a query. */
+    record SampleWorkers(WorkerQuery query, int step) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            return roster.sample(query, step);
+        }
+    }
+
+    /** Looks up a worker by name. */
+    record FindWorker(String name) implements RosterQuery<WorkerLookupResult> {
+        @Override
+        public WorkerLookupResult run(Roster roster) {
+            return roster.lookUp(name);
+        }
+    }
+
+    /** Asks for the names of all living workers. Only applications know this query. */
+    record ListNames() implements RosterQuery<Names> {
+        @Override
+        public Names run(Roster roster) {
+            return new Names(roster.names());
+        }
+    }
+
+    record Names(List<String> names) {}
+
+    /** Asks for the living workers among some names. Only applications know this query. */
+    record FindWorkers(List<String> names) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            List<WorkerSnapshot> found =
+                    names.stream().map(roster::find).filter(Objects::nonNull).toList();
+            return new Roster.Slice(found.size(), 0, found);
+        }
+    }
+
+    /** Counts the selected workers of a roster. */
+    record CountSelection(WorkerSelection selection) implements RosterQuery<WorkerSelection.Count> {
+        @Override
+        public WorkerSelection.Count run(Roster roster) {
+            return roster.count(selection);
+        }
+    }
+
+    /** Asks for the size of a roster and its next deadline, and whether its home is a certain instance. */
+    record Sweep(UUID center) implements RosterQuery<SweepReport> {
+        @Override
+        public SweepReport run(Roster roster) {
+            return new SweepReport(roster.size(), roster.nextDueAt(), roster.isServedBy(center));
+        }
+    }
+
+    /**
+     * The state of a roster as the loop of turns needs it.
+     *
+     * @param nextTurnAt see {@link Roster#nextDueAt}
+     * @param atHome see {@link Roster#isServedBy}
+     */
+    record SweepReport(int workers, long nextTurnAt, boolean atHome) {}
+}

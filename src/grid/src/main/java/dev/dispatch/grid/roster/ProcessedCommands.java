@@ -1,0 +1,77 @@
+package dev.dispatch.grid.roster;
+
+import dev.dispatch.grid.roster.PackedTable.Row;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answers to recent commands, so that a retried command is answered as before and executed once. An answer is kept for two
+ * minutes, long after its sender has given up, in 27 bytes. The answers to a batch are renewed while it is executed or repeated.
+ *
+ * <p>Times are those of the cluster, by which the deadline of a call expires too.
+ *
+ * <p>If a command ran on both sides of a split brain, the higher answer is kept: the command has taken effect.
+ */
+public final class ProcessedCommands extends PackedTable {
+    /** The id of a command that something else deduplicates, such as a receipt. Its answer is not kept. */
+    public static final UUID NO_ID = new UUID(-1, -1);
+
+    static final long RETENTION_MILLIS = 120_000;
+
+    private static final Layout LAYOUT =
+            new Layout(Long.BYTES - 1, Long.BYTES, 1, Integer.BYTES, RETENTION_MILLIS, Integer.MAX_VALUE);
+
+    /** Each command sets it, so it is not replicated. */
+    private long now;
+
+    ProcessedCommands() {
+        super(LAYOUT);
+    }
+
+    /** Must precede each command. */
+    public void setTime(long clusterTime) {
+        now = clusterTime;
+    }
+
+    void expire() {
+        expire(now);
+    }
+
+    /** The answer that a command got before; null if the command is new. */
+    public @Nullable Integer answerTo(UUID command) {
+        Row answer = find(command.getMostSignificantBits(), command.getLeastSignificantBits());
+        return answer == null || answer.at() < now - RETENTION_MILLIS ? null : (int) answer.value();
+    }
+
+    /** Runs a new command, and records its answer. A repeated command gets the same answer. */
+    public int once(UUID command, IntSupplier run) {
+        Integer answer = answerTo(command);
+        return answer != null ? answer : record(command, run.getAsInt());
+    }
+
+    /** Keeps the answer to a command for as long as if it were executed now, and returns it; 0 if there is none. */
+    public int renew(UUID command) {
+        Integer answer = answerTo(command);
+        return answer == null ? 0 : record(command, answer);
+    }
+
+    /** Records an answer, and returns it. */
+    public int record(UUID command, int value) {
+        if (!command.equals(NO_ID)) {
+            put(row(command, now, value));
+            expire();
+        }
+        return value;
+    }
+
+    void load(List<UUID> ids, long[] times, int[] values) {
+        addAll(IntStream.range(0, times.length).mapToObj(i -> row(ids.get(i), times[i], values[i])));
+    }
+
+    private static Row row(UUID command, long at, int value) {
+        return new Row(command.getMostSignificantBits(), command.getLeastSignificantBits(), at, value);
+    }
+}

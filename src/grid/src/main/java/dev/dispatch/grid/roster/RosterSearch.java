@@ -1,0 +1,97 @@
+package dev.dispatch.grid.roster;
+
+import dev.dispatch.grid.roster.Roster.Slice;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a query over a roster: picks and counts matching workers. {@code snapshot} returns the worker of a slot. */
+final class RosterSearch {
+    /** Samples use every tenth slot: sorting all would delay due turns by 20 ms in a roster of 20,000 workers. */
+    private static final int SAMPLED = 10;
+
+    private record Found(long rank, String name, int slot) {}
+
+    private final WorkerColumns workers;
+    private final WorkerQuery query;
+    private final IntFunction<WorkerSnapshot> snapshot;
+    private final IntToLongFunction ranks;
+    private final @Nullable Found after;
+    private final Comparator<Found> order = (a, b) -> compare(a.slot(), b);
+    private int matching;
+    private int skipped;
+
+    RosterSearch(WorkerColumns workers, WorkerQuery query, IntFunction<WorkerSnapshot> snapshot) {
+        this.workers = workers;
+        this.query = query;
+        this.snapshot = snapshot;
+        this.ranks = query.order().ranks(workers);
+        WorkerSnapshot last = query.after();
+        this.after =
+                last == null ? null : new Found(query.order().rank(workers.keys, last), last.name(), NameIndex.ABSENT);
+    }
+
+    /** The first workers in the order of the query. Uses memory for {@code limit} of them only. */
+    Slice first(int limit) {
+        PriorityQueue<Found> first = new PriorityQueue<>(order.reversed());
+        selected(1).forEach(slot -> {
+            if (first.size() < limit) {
+                first.add(found(slot));
+            } else if (limit > 0 && compare(slot, first.element()) < 0) {
+                first.remove();
+                first.add(found(slot));
+            }
+        });
+        return slice(first.stream().sorted(order));
+    }
+
+    /** About every {@code step}-th worker in the order of the query; the step is a multiple of ten. Counts only a part of the workers. */
+    Slice sample(int step) {
+        List<Found> some = selected(SAMPLED).mapToObj(this::found).sorted(order).toList();
+        int interval = step / SAMPLED;
+        return slice(IntStream.iterate(interval - 1, place -> place < some.size(), place -> place + interval)
+                .mapToObj(some::get));
+    }
+
+    private Slice slice(Stream<Found> found) {
+        return new Slice(
+                matching,
+                skipped,
+                found.map(each -> snapshot.apply(each.slot())).toList());
+    }
+
+    private IntStream selected(int interval) {
+        IntPredicate matcher = query.matcher(workers);
+        int slots = (workers.size() + interval - 1) / interval;
+        return IntStream.range(0, slots).map(place -> place * interval).filter(slot -> {
+            if (!matcher.test(slot)) {
+                return false;
+            }
+            matching++;
+            if (after != null && compare(slot, after) <= 0) {
+                skipped++;
+                return false;
+            }
+            return true;
+        });
+    }
+
+    private Found found(int slot) {
+        return new Found(ranks.applyAsLong(slot), workers.name[slot], slot);
+    }
+
+    /** Compares the worker of a slot with another one, in the order of the query. */
+    private int compare(int slot, Found other) {
+        int ascending = Long.compare(ranks.applyAsLong(slot), other.rank());
+        if (ascending == 0) {
+            ascending = WorkerOrder.BY_NAME.compare(workers.name[slot], other.name());
+        }
+        return query.descending() ? -ascending : ascending;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.dispatch.grid.settings;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.core.env.AbstractEnvironment;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+
+/** Detects whether the application runs in a Spring Boot test, and which settings come from the test itself. */
+public final class TestEnvironment {
+
+    /** Spring Boot adds this source to the context of each test. */
+    private static final String TEST_PROPERTIES = "Inlined Test Properties";
+
+    /** The sources that rank above the system properties, but do not come from the test. The first is a view of all others. */
+    private static final Set<String> FOREIGN = Set.of("configurationProperties", "spring.application.json");
+
+    private final MutablePropertySources sources;
+
+    private final Binder test;
+
+    private final boolean isIsolated;
+
+    public TestEnvironment(ConfigurableEnvironment application) {
+        sources = application.getPropertySources();
+        test = new Binder(ConfigurationPropertySources.from(sources.stream()
+                .takeWhile(
+                        source -> !source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
+                .filter(source -> !FOREIGN.contains(source.getName()))
+                .toList()));
+        isIsolated = isTest() && !isSetByTest("dispatch.cluster.name", "dispatch.cluster.members");
+    }
+
+    /** Whether the test itself sets one of these properties. */
+    public boolean isSetByTest(String... names) {
+        return Stream.of(names).anyMatch(name -> test.bind(name, String[].class).isBound());
+    }
+
+    public boolean isTest() {
+        return sources.contains(TEST_PROPERTIES);
+    }
+
+    /** Whether this is a test that asks for no cluster, so that its instance runs alone. */
+    public boolean isIsolated() {
+        return isIsolated;
+    }
+
+    /** Whether this is an isolated test that asks for no store, so that the store of the application is ignored. */
+    public boolean dropsStore() {
+        return isIsolated && !isSetByTest("dispatch.store.type", "dispatch.store.file", "dispatch.store.url");
+    }
+
+    /** Binds the settings of a kind. If the store is dropped, {@code await-store} is off. */
+    public Binder settingsOf(String kind, Map<String, Object> defaults) {
+        MutablePropertySources all = new MutablePropertySources(sources);
+        all.remove("configurationProperties");
+        all.addLast(new MapPropertySource("dispatchKindDefaults", defaults));
+        if (dropsStore()) {
+            all.addFirst(
+                    new MapPropertySource("dispatchTest", Map.of(SettingNames.ofKind(kind) + ".await-store", false)));
+        }
+        return Binder.get(new AbstractEnvironment(all) {});
+    }
+}

@@ -1,0 +1,304 @@
+package dev.dispatch.grid.sql;
+
+import dev.dispatch.grid.settings.Terms;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Runs statements and transactions on the database of a store. A failure of the database becomes a {@link StoreException}.
+ * Thread-safe.
+ */
+public class Database {
+    /** If the database rejects more rows than this before it accepts any, it has failed as a whole. */
+    public static final int MAX_REJECTED = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Database.class);
+
+    /** The file or URL, for messages. */
+    public final String place;
+
+    private final DataSource dataSource;
+    private final Supplier<Dialect> dialect;
+    private final TableNames names;
+
+    private final NetworkTimeout timeout;
+    private final boolean needsPrimary;
+    private volatile WaitListener waits = WaitListener.NONE;
+
+    /** Does not connect. */
+    public Database(DataSource dataSource, Dialect dialect, String place, TableNames names) {
+        this(dataSource, () -> dialect, place, names, NetworkTimeout.NONE, false);
+    }
+
+    Database(
+            DataSource dataSource,
+            Supplier<Dialect> dialect,
+            String place,
+            TableNames names,
+            NetworkTimeout timeout,
+            boolean needsPrimary) {
+        this.dataSource = dataSource;
+        this.dialect = dialect;
+        this.place = place;
+        this.names = names;
+        this.timeout = timeout;
+        this.needsPrimary = needsPrimary;
+    }
+
+    /** Sets the listener of this database, and of the views that are made afterwards. */
+    public void reportWaitsTo(WaitListener listener) {
+        waits = listener;
+    }
+
+    /** Returns a view of this database that fails on a server that accepts no writes, because its rows may be stale. */
+    public Database onlyOnPrimary() {
+        return view(dataSource, timeout, true);
+    }
+
+    /** Returns a view of this database that waits at most this long for an answer, even if a connection has a longer timeout. */
+    public Database withStrictTimeout(Duration duration) {
+        return view(dataSource, new NetworkTimeout(duration, true), needsPrimary);
+    }
+
+    /** Returns a view of this database that keeps no connection open between its calls. */
+    public Database withoutIdleConnections() {
+        return dataSource instanceof ConnectionPool own
+                ? view(Objects.requireNonNull(own.getTargetDataSource()), timeout, needsPrimary)
+                : this;
+    }
+
+    private Database view(DataSource source, NetworkTimeout limit, boolean onlyOnPrimary) {
+        Database view = new Database(source, dialect, place, names, limit, onlyOnPrimary);
+        view.waits = waits;
+        return view;
+    }
+
+    /** Whether the connections come from the pool of the application. */
+    public boolean borrowsConnections() {
+        return !(dataSource instanceof ConnectionPool);
+    }
+
+    /** May connect, if no connection has been made yet. */
+    public Dialect dialect() {
+        return dialect.get();
+    }
+
+    /** Adds the schema to the names of the tables, for a connection of the application. Connects if the store has never answered. */
+    public String qualify(String sql) {
+        if (!names.isLocated()) {
+            var unused = query(this::tables);
+        }
+        return names.qualify(dialect(), sql);
+    }
+
+    /** Runs statements in a transaction that only reads. */
+    public <T> T read(Function<JdbcTemplate, T> statements) {
+        return run(jdbc -> jdbc.execute("BEGIN"), checked(statements), result -> true, jdbc -> {});
+    }
+
+    /**
+     * Runs queries that must take their order from an index, in a table that is often empty. If a vacuum has found only empty pages, PostgreSQL
+     * expects one row in a table of any size, and would sort all rows for each page. Preventing that costs three round trips.
+     */
+    public <T> T queryByIndex(Function<JdbcTemplate, T> queries) {
+        if (dialect() != Dialect.POSTGRESQL) {
+            return query(queries);
+        }
+        return read(jdbc -> {
+            jdbc.execute("SET LOCAL enable_sort = off; SET LOCAL idle_in_transaction_session_timeout = '30s'");
+            return queries.apply(jdbc);
+        });
+    }
+
+    /** Runs statements in a transaction that writes, and commits it. */
+    public <T> T write(Function<JdbcTemplate, T> statements) {
+        return run(
+                jdbc -> dialect().beginWrite(jdbc, timeout.duration()),
+                statements,
+                result -> true,
+                dialect()::endWrite);
+    }
+
+    /**
+     * Runs a transaction with the short timeouts of a save. Commits if {@code commits} accepts the result, and rolls back
+     * otherwise. The statements must flush the pipeline.
+     */
+    public <T> T writeIf(Function<StatementPipeline, T> statements, Predicate<T> commits) {
+        Function<JdbcTemplate, T> transaction = jdbc -> {
+            StatementPipeline pipeline = new StatementPipeline(dialect(), jdbc);
+            dialect().beginSave(pipeline);
+            return statements.apply(pipeline);
+        };
+        return run(jdbc -> {}, transaction, commits, dialect()::endWrite);
+    }
+
+    /**
+     * Begins and ends the transaction by SQL statements. With {@code setAutoCommit(false)}, the driver of SQLite would begin the
+     * next transaction at each commit, and other instances could not write until the connection is back in the pool.
+     */
+    private <T> T run(
+            Consumer<JdbcTemplate> begin,
+            Function<JdbcTemplate, T> statements,
+            Predicate<T> commits,
+            Consumer<JdbcTemplate> end) {
+        return withConnection(jdbc -> {
+            T result;
+            try {
+                begin.accept(jdbc);
+                result = statements.apply(jdbc);
+                jdbc.execute(commits.test(result) ? "COMMIT" : "ROLLBACK");
+            } catch (Throwable failure) {
+                try {
+                    jdbc.execute("ROLLBACK");
+                    end.accept(jdbc);
+                } catch (RuntimeException e) {
+                    failure.addSuppressed(e);
+                }
+                throw failure;
+            }
+            end.accept(jdbc);
+            return result;
+        });
+    }
+
+    /** Runs statements on one connection, without the two round trips of a transaction. */
+    public <T> T query(Function<JdbcTemplate, T> statements) {
+        return withConnection(checked(statements));
+    }
+
+    /** Each use checks the server, because a session can outlive its demotion. A transaction that writes fails there by itself. */
+    private <T> Function<JdbcTemplate, T> checked(Function<JdbcTemplate, T> statements) {
+        return needsPrimary ? jdbc -> dialect().runOnPrimary(jdbc, statements) : statements;
+    }
+
+    private <T> T withConnection(Function<JdbcTemplate, T> statements) {
+        waits.beginWait();
+        try (Connection connection = dataSource.getConnection();
+                ConnectionSettings settings = new ConnectionSettings(connection, timeout)) {
+            settings.apply();
+            waits.endWait();
+            JdbcTemplate jdbc = new StoreJdbcTemplate(connection, sql -> names.qualify(dialect(), sql), waits);
+            if (!names.isLocated()) {
+                names.locate(this, jdbc);
+            }
+            T result = statements.apply(jdbc);
+            waits.beginWait(); // restoring the settings can take a round trip
+            return result;
+        } catch (StoreException e) {
+            throw e;
+        } catch (SQLException | RuntimeException e) {
+            throw translate(e);
+        } finally {
+            waits.endWait();
+        }
+    }
+
+    /**
+     * Translates a failure of the database into a {@link StoreException}. Also replaces the connections, unless only a row was
+     * rejected.
+     */
+    private RuntimeException translate(Exception failure) {
+        SQLException cause = sqlCause(failure);
+        if (cause != null) {
+            if (!dialect().rejectsRow(cause) && dataSource instanceof ConnectionPool own) {
+                // A connection can look alive and be useless, such as one to a server that has become a standby
+                own.evict();
+            }
+            return dialect().translate(place, cause);
+        }
+        return failure instanceof RuntimeException other ? other : new IllegalStateException(failure);
+    }
+
+    /** The innermost failure of the driver. */
+    static @Nullable SQLException sqlCause(Exception failure) {
+        SQLException cause = null;
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (each instanceof SQLException sql) {
+                cause = sql;
+            }
+        }
+        return cause;
+    }
+
+    /**
+     * Replaces the connections before a failed task is retried. A session whose user was dropped fails with the same errors as a rejected
+     * row, for which {@link #translate} keeps the connections.
+     */
+    public void reconnectAfter(StoreException failure) {
+        if (failure.getCause() instanceof SQLException && dataSource instanceof ConnectionPool own) {
+            own.evict();
+        }
+    }
+
+    /** Why the database rejects a row. Throws the failure again if the whole store has failed. */
+    public String rejectionReason(StoreException failure) {
+        if (failure.getCause() instanceof SQLException cause && dialect().rejectsRow(cause)) {
+            return Dialect.message(cause);
+        }
+        throw failure;
+    }
+
+    /** Deletes old rows, and returns how many. If the database rejects that, such as because of a foreign key, saves still go on. */
+    public int cleanUp(Function<JdbcTemplate, Integer> deletion) {
+        try {
+            return write(deletion);
+        } catch (StoreException e) {
+            log.warn("{} keeps rows that ended long ago ({}); retrying later", place, rejectionReason(e));
+            return 0;
+        }
+    }
+
+    /** See {@link ConnectionPool#maintain}. Does nothing if the connections are borrowed from the application. */
+    public void maintainConnections(BooleanSupplier mayCreateFile, Runnable onFileReplaced) {
+        if (dataSource instanceof ConnectionPool own) {
+            own.maintain(mayCreateFile, onFileReplaced);
+        }
+    }
+
+    /** Closes the store's own connections. A pool of the application stays open. */
+    public void disconnect() {
+        if (dataSource instanceof ConnectionPool own) {
+            own.close();
+        }
+    }
+
+    /** All tables in the schema of the store. */
+    public List<String> tables(JdbcTemplate jdbc) {
+        return dialect().tables(jdbc, names.locate(this, jdbc));
+    }
+
+    /** Refuses a damaged table; null checks the whole database. */
+    public void requireUndamaged(@Nullable String table) {
+        query(jdbc -> dialect().findDamage(jdbc, table)).ifPresent(defect -> {
+            throw new StoreException(Dialect.DAMAGED.formatted(place, defect), true);
+        });
+    }
+
+    /** Refuses a database that would not keep names exactly. */
+    public void requireExactNames() {
+        query(dialect()::findCharsetProblem).ifPresent(reason -> {
+            throw new StoreException(place + " " + reason, true);
+        });
+    }
+
+    /** Returns the exception that refuses this database. Its message has the reason, and then the advice to use another database. */
+    public StoreException refusal(String reason) {
+        return new StoreException(
+                Terms.of("%s %s set dispatch.store.file or dispatch.store.url to another one")
+                        .formatted(place, reason),
+                true);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.dispatch.grid.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.sqlite.SQLiteConfig.TransactionMode;
+import org.sqlite.SQLiteConnection;
+
+/** Warns of settings of H2 and SQLite with which turns or saves harm the application. Only the application can change them. */
+public final class EmbeddedDatabaseCheck {
+    /** A file of this process that H2 reads by a channel, which an interrupt closes. */
+    private static final Pattern INTERRUPTIBLE =
+            Pattern.compile("jdbc:h2:(?!(\\w+:)*(async|retry|tcp|ssl|mem\\w*|nioMem\\w*):)");
+
+    private static final Logger log = LoggerFactory.getLogger(EmbeddedDatabaseCheck.class);
+
+    private EmbeddedDatabaseCheck() {}
+
+    /** {@code isOnlyConnection} says that the store and the application are known to share one connection. */
+    static void warn(Dialect dialect, Connection connection, boolean isOnlyConnection) throws SQLException {
+        if (dialect == Dialect.H2
+                && INTERRUPTIBLE.matcher(connection.getMetaData().getURL()).lookingAt()) {
+            log.warn(
+                    "{} is a file that H2 closes if a turn is interrupted while it reads; begin its URL with jdbc:h2:async: instead",
+                    ApplicationDatabase.PLACE);
+        }
+        if (dialect == Dialect.SQLITE && !isOnlyConnection && Sqlite.defersLocks(connection)) {
+            log.warn(
+                    "{} is SQLite, where a transaction that reads and then writes fails if the store writes in between; add transaction_mode=IMMEDIATE to its URL",
+                    ApplicationDatabase.PLACE);
+        }
+    }
+
+    /** Loaded only with its driver. */
+    private static final class Sqlite {
+        static boolean defersLocks(Connection connection) throws SQLException {
+            return connection.isWrapperFor(SQLiteConnection.class)
+                    && connection
+                                    .unwrap(SQLiteConnection.class)
+                                    .getConnectionConfig()
+                                    .getTransactionMode()
+                            == TransactionMode.DEFERRED;
+        }
+    }
+}

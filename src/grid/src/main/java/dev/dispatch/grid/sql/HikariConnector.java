@@ -1,0 +1,158 @@
+package dev.dispatch.grid.sql;
+
+import com.zaxxer.hikari.HikariCredentialsProvider;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
+import com.zaxxer.hikari.util.DriverDataSource;
+import com.zaxxer.hikari.util.PropertyElf;
+import com.zaxxer.hikari.util.UtilityElf;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Makes connections as a pool of HikariCP does, but outside it. Reads the configuration each time, as credentials can rotate. A second pool
+ * would add threads and log lines, and set the login timeout of the whole JVM.
+ */
+record HikariConnector(HikariDataSource pool) {
+    /** Each connection to such a URL has a database of its own. */
+    private static final Pattern PRIVATE =
+            Pattern.compile("jdbc:sqlite:(|:memory:.*|file::memory:.*|.*mode=memory.*)|jdbc:h2:mem:(;.*)?");
+
+    /** The pool logs in ahead of time, so its own timeout can be shorter than a login. */
+    private static final long MIN_LOGIN_MILLIS = 5_000;
+
+    /** Empty for another pool, and for a decorator or subclass, which may choose the schema or the user of a connection. */
+    static Optional<HikariConnector> of(DataSource source) {
+        return source instanceof HikariDataSource pool // also a scoped proxy, whose target can change
+                        && ClassUtils.getMethod(ClassUtils.getUserClass(pool), "getConnection")
+                                        .getDeclaringClass()
+                                == HikariDataSource.class
+                ? Optional.of(new HikariConnector(pool))
+                : Optional.empty();
+    }
+
+    /** An application gives SQLite a pool of one because its transactions would fail beside those of another connection. */
+    boolean allowsAnotherConnection() {
+        String url = pool.getJdbcUrl();
+        boolean isSingle = pool.getMaximumPoolSize() == 1;
+        return url == null
+                ? !isSingle && (pool.getDataSource() != null || pool.getDataSourceClassName() != null)
+                : !PRIVATE.matcher(url).matches() && !(isSingle && url.startsWith("jdbc:sqlite:"));
+    }
+
+    /** Tells when to replace a connection that is made now: after the {@code maxLifetime} of the pool, or when the pool has another user. */
+    BooleanSupplier expiry() {
+        long start = System.nanoTime();
+        // Not by credentials(): a provider may call a remote service, and return a new token each time
+        String user = pool.getUsername();
+        return () -> {
+            long lifetime = TimeUnit.MILLISECONDS.toNanos(pool.getMaxLifetime());
+            return (lifetime > 0 && System.nanoTime() - start >= lifetime) || !Objects.equals(user, pool.getUsername());
+        };
+    }
+
+    /** Waits for a limited time, because a driver can wait for ever for a server that has accepted the connection. */
+    Connection connect(Duration atMost) throws SQLException {
+        long millis = Math.min(Math.max(MIN_LOGIN_MILLIS, pool.getConnectionTimeout()), atMost.toMillis());
+        CompletableFuture<Connection> attempt = new CompletableFuture<>();
+        Thread thread = new Thread(() -> connect(attempt, millis), "worker-store-connect");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            return attempt.orTimeout(millis, TimeUnit.MILLISECONDS).get();
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            if (cause instanceof SQLException failure) {
+                throw failure;
+            }
+            throw new SQLTransientConnectionException(
+                    cause instanceof TimeoutException ? "no answer within " + millis + " ms" : String.valueOf(cause),
+                    cause);
+        } catch (InterruptedException e) {
+            if (!attempt.cancel(false) && !attempt.isCompletedExceptionally()) {
+                JdbcUtils.closeConnection(attempt.join());
+            }
+            Thread.currentThread().interrupt();
+            throw new SQLTransientConnectionException("interrupted", e);
+        }
+    }
+
+    private void connect(CompletableFuture<Connection> attempt, long millis) {
+        Connection connection = null;
+        try {
+            Credentials login = credentials();
+            DataSource driver = driver(login);
+            connection = login.getUsername() == null
+                    ? driver.getConnection()
+                    : driver.getConnection(login.getUsername(), login.getPassword());
+            configure(connection, millis);
+            if (attempt.complete(connection)) {
+                return;
+            }
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            attempt.completeExceptionally(e);
+        }
+        JdbcUtils.closeConnection(connection);
+    }
+
+    private Credentials credentials() {
+        HikariCredentialsProvider provider = pool.getCredentialsProvider();
+        if (provider != null) {
+            return provider.getCredentials();
+        }
+        // For a subclass that overrides these getters, as for tokens that expire
+        return Boolean.getBoolean("com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride")
+                ? Credentials.of(pool.getUsername(), pool.getPassword())
+                : pool.getCredentials();
+    }
+
+    private DataSource driver(Credentials login) {
+        if (pool.getDataSource() != null) {
+            return pool.getDataSource();
+        }
+        if (pool.getDataSourceClassName() != null) {
+            DataSource driver = UtilityElf.createInstance(pool.getDataSourceClassName(), DataSource.class);
+            PropertyElf.setTargetFromProperties(driver, pool.getDataSourceProperties());
+            return driver;
+        }
+        return new DriverDataSource(
+                pool.getJdbcUrl(),
+                pool.getDriverClassName(),
+                pool.getDataSourceProperties(),
+                login.getUsername(),
+                login.getPassword());
+    }
+
+    private void configure(Connection connection, long millis) throws SQLException {
+        connection.setAutoCommit(true);
+        if (pool.getCatalog() != null) {
+            connection.setCatalog(pool.getCatalog());
+        }
+        if (pool.getSchema() != null) {
+            connection.setSchema(pool.getSchema());
+        }
+        if (pool.getConnectionInitSql() != null) {
+            try (Statement statement = connection.createStatement()) {
+                // Ends the session of an attempt that was given up. H2 would keep the timeout for all later statements
+                if (!connection.getMetaData().getDatabaseProductName().equals("H2")) {
+                    statement.setQueryTimeout((int) TimeUnit.MILLISECONDS.toSeconds(millis) + 1);
+                }
+                statement.execute(pool.getConnectionInitSql());
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.dispatch.grid.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.postgresql.PGConnection;
+import org.postgresql.PGStatement;
+import org.springframework.util.ClassUtils;
+
+/**
+ * What the statements of the store need on PostgreSQL. Changes nothing in the session, which may belong to the application. Only
+ * {@link #appliesTo} works without the driver.
+ */
+final class PostgresqlStatements {
+    private static final boolean HAS_DRIVER =
+            ClassUtils.isPresent("org.postgresql.PGConnection", PostgresqlStatements.class.getClassLoader());
+
+    /** Pgpool-II sends a query to a replica, also within a transaction, unless the query begins with this comment. */
+    private static final String ON_PRIMARY = "/*NO LOAD BALANCE*/ ";
+
+    private PostgresqlStatements() {}
+
+    static boolean appliesTo(Connection connection) throws SQLException {
+        return HAS_DRIVER && connection.isWrapperFor(PGConnection.class);
+    }
+
+    static String onPrimary(String sql) {
+        return sql.startsWith("SELECT ") ? ON_PRIMARY + sql : sql;
+    }
+
+    /** Whether the best plan depends on the size of a table. That of an insert, or of the {@link StatementPipeline} that begins a save, does not. */
+    static boolean needsFreshPlan(String sql) {
+        return !sql.startsWith("INSERT ") && !sql.startsWith("BEGIN ");
+    }
+
+    /** The server keeps the plan of a named statement. A plan for an empty table scans that table, however large it has become. */
+    static void planEachTime(Statement statement) throws SQLException {
+        if (statement.isWrapperFor(PGStatement.class)) {
+            statement.unwrap(PGStatement.class).setPrepareThreshold(0);
+        }
+    }
+
+    /** Unlike {@link Statement#cancel}, this does not block the running statement while the server is unreachable. */
+    static void cancel(Connection connection) throws SQLException {
+        connection.unwrap(PGConnection.class).cancelQuery();
+    }
+}

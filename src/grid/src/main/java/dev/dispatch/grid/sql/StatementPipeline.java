@@ -1,0 +1,117 @@
+package dev.dispatch.grid.sql;
+
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.PreparedStatementCallback;
+import org.springframework.jdbc.core.RowCallbackHandler;
+
+/** Queues statements. PostgreSQL gets them in one round trip, other databases one by one. Not thread-safe. */
+public final class StatementPipeline {
+    /** A parameter that is an array of the SQL type {@code text} or {@code int8}. */
+    record ArrayValue(String type, List<? extends @Nullable Object> elements) {
+        /** The driver sends an array of strings or longs in binary form. It would format an array of objects as text, which the server must parse. */
+        private @Nullable Object[] toTypedArray() {
+            @Nullable Object[] typed = type.equals("text") ? new String[elements.size()] : new Long[elements.size()];
+            for (int index = 0; index < typed.length; index++) {
+                Object element = elements.get(index);
+                typed[index] = element instanceof Integer number ? Long.valueOf(number) : element;
+            }
+            return typed;
+        }
+    }
+
+    private record Queued(String sql, List<?> parameters, LongConsumer onCount, RowCallbackHandler onRow) {}
+
+    private final JdbcTemplate jdbc;
+    private final boolean joinsStatements;
+    private final List<Queued> queue = new ArrayList<>();
+
+    public StatementPipeline(Dialect dialect, JdbcTemplate jdbc) {
+        this.jdbc = jdbc;
+        this.joinsStatements = dialect == Dialect.POSTGRESQL;
+    }
+
+    void add(String sql) {
+        add(sql, List.of(), count -> {});
+    }
+
+    /** By the next {@link #flush}, {@code result} gets the number of changed rows. Of a query, it gets the first column of each row. */
+    public void add(String sql, List<?> parameters, LongConsumer result) {
+        add(new Queued(sql, parameters, result, row -> result.accept(row.getLong(1))));
+    }
+
+    /** By the next {@link #flush}, {@code onRow} gets each row of this query. */
+    public void query(String select, RowCallbackHandler onRow) {
+        add(new Queued(
+                joinsStatements ? PostgresqlStatements.onPrimary(select) : select, List.of(), count -> {}, onRow));
+    }
+
+    private void add(Queued statement) {
+        queue.add(statement);
+        if (!joinsStatements) {
+            flush();
+        }
+    }
+
+    /** Flushes, and returns the template for a statement that runs at once. */
+    public JdbcTemplate jdbc() {
+        flush();
+        return jdbc;
+    }
+
+    /** Runs the queued statements. */
+    public void flush() {
+        if (queue.isEmpty()) {
+            return;
+        }
+        List<Queued> sent = List.copyOf(queue);
+        queue.clear();
+        String sql = sent.stream().map(Queued::sql).collect(Collectors.joining(";"));
+        jdbc.execute(sql, (PreparedStatementCallback<PreparedStatement>) statement -> {
+            bind(statement, sent);
+            if (!joinsStatements && !sql.startsWith("SELECT ")) {
+                // For execute(), the driver of MySQL would first ask the server whether the session may write
+                sent.get(0).onCount().accept(statement.executeUpdate());
+                return statement;
+            }
+            for (int index = 0; index < sent.size(); index++) {
+                boolean hasRows = index == 0 ? statement.execute() : statement.getMoreResults();
+                report(statement, hasRows, sent.get(index));
+            }
+            return statement;
+        });
+    }
+
+    private static void bind(PreparedStatement statement, List<Queued> sent) throws SQLException {
+        int index = 0;
+        for (Queued each : sent) {
+            for (Object value : each.parameters()) {
+                if (value instanceof ArrayValue array) {
+                    statement.setArray(
+                            ++index, statement.getConnection().createArrayOf(array.type(), array.toTypedArray()));
+                } else {
+                    statement.setObject(++index, value);
+                }
+            }
+        }
+    }
+
+    private static void report(PreparedStatement statement, boolean hasRows, Queued sent) throws SQLException {
+        if (!hasRows) {
+            sent.onCount().accept(statement.getUpdateCount());
+            return;
+        }
+        try (ResultSet rows = statement.getResultSet()) {
+            while (rows.next()) {
+                sent.onRow().processRow(rows);
+            }
+        }
+    }
+}

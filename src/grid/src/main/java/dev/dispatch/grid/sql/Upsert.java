@@ -1,0 +1,106 @@
+package dev.dispatch.grid.sql;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that inserts or replaces rows. Thread-safe. */
+public final class Upsert {
+    private final String table;
+    private final String columns;
+    private final List<String> names;
+    private final int keys;
+    private final String where;
+    private final Set<String> kept;
+    private final Map<List<?>, String> statements = new ConcurrentHashMap<>();
+
+    /** Always replaces a row. */
+    public Upsert(String table, String columns, int keys) {
+        this(table, columns, keys, null);
+    }
+
+    /**
+     * Replaces a row on a condition, which only PostgreSQL and SQLite support.
+     *
+     * @param columns separated by a comma and a space
+     * @param keys how many of the first columns are the primary key; 0 for a table that only gets {@link Dialect#insert}
+     * @param condition when the new row {@code excluded} replaces the stored row {@code old}
+     */
+    public Upsert(String table, String columns, int keys, @Nullable String condition) {
+        this(table, columns, keys, condition == null ? "" : " WHERE " + condition, Set.of());
+    }
+
+    private Upsert(String table, String columns, int keys, String where, Set<String> kept) {
+        this.table = table;
+        this.columns = columns;
+        this.names = List.of(columns.split(", "));
+        this.keys = keys;
+        this.where = where;
+        this.kept = kept;
+    }
+
+    /** This statement, but a stored row keeps the value of one column. */
+    public Upsert keeping(String column) {
+        return new Upsert(table, columns, keys, where, Set.of(column));
+    }
+
+    /** Begins a query for all columns. */
+    public String select() {
+        return "SELECT " + columns + " FROM " + table + " ";
+    }
+
+    String table() {
+        return table;
+    }
+
+    String columns() {
+        return columns;
+    }
+
+    List<String> names() {
+        return names;
+    }
+
+    List<String> keyNames() {
+        return names.subList(0, keys);
+    }
+
+    String key() {
+        return String.join(", ", keyNames());
+    }
+
+    /** Assigns the columns outside the key from the row {@code excluded}. */
+    String assignments() {
+        return join(
+                names.stream().skip(keys).filter(name -> !kept.contains(name)).toList(), "%1$s = excluded.%1$s", ", ");
+    }
+
+    /** The statement of PostgreSQL and SQLite, for the rows of a VALUES clause or a query. */
+    String onConflict(String source) {
+        return "INSERT INTO %s AS old (%s) %s ON CONFLICT (%s) DO UPDATE SET %s%s"
+                .formatted(table, columns, source, key(), assignments(), where);
+    }
+
+    /** Begins a plain insert. */
+    String insertInto() {
+        return "INSERT INTO " + table + " (" + columns + ") ";
+    }
+
+    /** A parameter for each column. */
+    String parameters() {
+        return "?" + ",?".repeat(names.size() - 1);
+    }
+
+    /** Builds the SQL of a dialect once for each combination of parameter types. */
+    String cached(Dialect dialect, List<String> types, Supplier<String> sql) {
+        return statements.computeIfAbsent(List.of(dialect, types), key -> sql.get());
+    }
+
+    static String join(List<String> words, String format, String separator) {
+        return words.stream().map(format::formatted).collect(Collectors.joining(separator));
+    }
+}

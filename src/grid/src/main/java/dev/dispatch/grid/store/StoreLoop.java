@@ -1,0 +1,218 @@
+package dev.dispatch.grid.store;
+
+import dev.dispatch.grid.registry.Rosters;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.grid.sql.StoreException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Loads this instance's rosters from a table, and saves their changes, on a thread of its own. A failure of the store delays no turn; the
+ * loop tries again after a backoff. If the store loses rows, the loop saves all workers again.
+ */
+public abstract class StoreLoop<S extends StoreStatus> {
+    /** What {@link #step} returns after the last save. */
+    public static final long DONE = -1;
+
+    private static final long JOIN_MILLIS = 50;
+    public static final long MIN_BACKOFF_MILLIS = 500;
+
+    /** How long a stop waits for the last save after its latest progress. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Logger log = LoggerFactory.getLogger(StoreLoop.class);
+
+    public final ServedRosters rosters = new ServedRosters();
+    public final LostRowCheck lostRows;
+    public final TableMaintenance maintenance;
+    public final CommitDelay delay;
+    public final S status;
+    public final InstantSource clock;
+    public final LongSupplier nanoTime;
+    private final ErrorHandler failures;
+    private final Thread thread = new Thread(this::run, "worker-store");
+    private long backoffMillis;
+    private volatile long stopTimeoutFrom;
+    private volatile boolean isStopping;
+    private volatile boolean isWakeUpRequested;
+    private volatile Runnable wake = () -> LockSupport.unpark(thread);
+
+    protected StoreLoop(StoreTable table, S status, ErrorHandler failures, InstantSource clock, LongSupplier nanoTime) {
+        this.lostRows = new LostRowCheck(table, rosters, clock);
+        this.maintenance = new TableMaintenance(table, lostRows, clock, nanoTime);
+        this.delay = new CommitDelay(nanoTime);
+        this.status = status;
+        this.failures = failures;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+
+        thread.setDaemon(true);
+    }
+
+    /**
+     * Opens the table, before {@link #start}. A database that does not answer is tried again later.
+     *
+     * @throws StartRefusedException if somebody must mend the store first
+     */
+    public void open() {
+        try {
+            maintenance.open();
+        } catch (StoreException e) {
+            if (e.isPermanent()) {
+                throw new StartRefusedException(String.valueOf(e.getMessage()));
+            }
+            status.failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Starts the thread. Until {@link #serve}, it only maintains the table. */
+    public void start() {
+        recordProgress();
+        thread.start();
+    }
+
+    /** Sets the kinds whose rosters the loop loads and saves. The map may grow later. */
+    public void serve(Map<String, ? extends Rosters> kinds) {
+        rosters.serve(kinds);
+        wake.run();
+    }
+
+    /** Lets a simulator take the place of the thread. The simulator calls {@link #step} soon after each call of {@code stepSoon}. */
+    public void simulate(Runnable stepSoon) {
+        wake = stepSoon;
+    }
+
+    /** Ends the present or next pause, unless that is a backoff. Any thread may call it. */
+    public final void wakeUp() {
+
+        isWakeUpRequested = true;
+        if (status.failure() == null && !delay.isWaiting()) {
+            wake.run();
+        }
+    }
+
+    public final boolean isStopping() {
+        return isStopping;
+    }
+
+    /**
+     * Saves the remaining changes, and ends the thread. Gives up 15 s after the call, or after the last {@link #extendStopTimeout}.
+     *
+     * @param othersStay whether another instance is known to keep what is not saved in time
+     */
+    public void stop(BooleanSupplier othersStay) {
+        stopTimeoutFrom = nanoTime.getAsLong();
+        isStopping = true;
+        LockSupport.unpark(thread);
+        try {
+            while (thread.isAlive() && nanoTime.getAsLong() - stopTimeoutFrom < STOP_TIMEOUT.toNanos()) {
+                thread.join(JOIN_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (thread.isAlive()) {
+            boolean isKept = othersStay.getAsBoolean();
+            log.atLevel(isKept ? Level.WARN : Level.ERROR)
+                    .log(
+                            "Could not save the last changes ({}) within {} s; {}",
+                            status.unsaved(),
+                            STOP_TIMEOUT.toSeconds(),
+                            Terms.of(
+                                    isKept
+                                            ? "the remaining instances save them"
+                                            : "they are lost unless another instance stays"));
+            abort();
+        }
+    }
+
+    /** Ends the thread without a last save. */
+    public void abort() {
+        thread.interrupt();
+    }
+
+    private void run() {
+        long pause = 0;
+        boolean isLast = false;
+        while (pause != DONE && !Thread.currentThread().isInterrupted()) {
+            delay.await();
+            // A wait within the last step may have consumed the unpark(), so the flags decide
+            boolean isDue = isStopping ? !isLast : isWakeUpRequested && backoffMillis == 0;
+            LockSupport.parkNanos(isDue ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
+            isWakeUpRequested = false;
+            isLast = isStopping;
+            pause = Thread.currentThread().isInterrupted() ? DONE : step(isLast);
+        }
+    }
+
+    /**
+     * Loads and saves once. The thread calls this, or a simulator in its place.
+     *
+     * @param isLast whether the instance stops
+     * @return the pause until the next step in milliseconds, or {@link #DONE}
+     */
+    public long step(boolean isLast) {
+        try {
+            if (isLast) {
+                maintenance.request(); // somebody may have just deleted the file of the store
+            }
+            long pause = loadAndSave(isLast);
+            backoffMillis = 0;
+            return pause;
+        } catch (StoreException e) {
+            maintenance.reconnectAfter(e);
+            backoffMillis = nextBackoff(backoffMillis);
+            if (!Thread.currentThread().isInterrupted()) { // after abort(), a failure is expected
+                status.failed(String.valueOf(e.getMessage()));
+            }
+        } catch (RuntimeException | Error e) {
+            backoffMillis = MIN_BACKOFF_MILLIS;
+            failures.handleError(e);
+        }
+        maintenance.request();
+        if (!isLast) {
+            return backoffMillis;
+        }
+        return !maintenance.hasLostRows() && maySkipLastSave() ? DONE : MIN_BACKOFF_MILLIS;
+    }
+
+    /** The work of one {@link #step}, with the same parameter and result. */
+    protected abstract long loadAndSave(boolean isLast);
+
+    /** Returns the pause after a failure of the store, in milliseconds; {@code last} is 0 if the step before has succeeded. */
+    protected abstract long nextBackoff(long last);
+
+    /** Whether a shutdown would lose nothing if it gave up on a last save that fails. */
+    protected abstract boolean maySkipLastSave();
+
+    public final void recordProgress() {
+        status.recordProgress(nanoTime.getAsLong());
+    }
+
+    /** Restarts the timeout of {@link #stop}, because the last save makes progress. */
+    public final void extendStopTimeout() {
+        stopTimeoutFrom = nanoTime.getAsLong();
+    }
+
+    public static void logRejection(StoreTable table, StoreTable.Row row, String reason) {
+        String who = row.worker().name()
+                + (row.roster().kind().isEmpty() ? "" : " of " + row.roster().kind());
+        String loss = row.worker().isAlive() ? "is lost" : "may live again";
+        log.warn(
+                Terms.of("{} rejects {}, which {} when all instances stop: {}"),
+                table.database().place,
+                who,
+                loss,
+                reason);
+    }
+}

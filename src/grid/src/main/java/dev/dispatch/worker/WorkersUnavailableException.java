@@ -1,0 +1,13 @@
+package dev.dispatch.worker;
+
+import dev.dispatch.registry.RegistryUnavailableException;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster or its store cannot confirm a call now. The message says why, and whether the change may have been made. */
+@NullMarked
+public class WorkersUnavailableException extends RegistryUnavailableException {
+    public WorkersUnavailableException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+}

@@ -1,0 +1,188 @@
+package dev.dispatch.grid.cluster;
+
+import static com.hazelcast.test.PacketFiltersUtil.dropOperationsBetween;
+import static com.hazelcast.test.PacketFiltersUtil.resetPacketFiltersFrom;
+import static dev.dispatch.grid.member.RecordCodec.recordType;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+
+import com.hazelcast.client.test.TestHazelcastFactory;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.cluster.impl.ClusterDataSerializerHook;
+import dev.dispatch.grid.cluster.NameClaims.Claim;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.testing.TestSettings;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+@Slow
+class NameClaimsTests {
+    private static final List<String> CITIES = List.of("Gotham", "Metropolis", "Capitol");
+
+    private final TestHazelcastFactory factory = new TestHazelcastFactory();
+
+    @AfterEach
+    void stop() {
+        factory.shutdownAll();
+    }
+
+    /** For example because both processes had no processor for five seconds. */
+    @Test
+    void startingCenterTakesOverIfAllOtherCentersAreLostMeanwhile() {
+        HazelcastInstance only = factory.newHazelcastInstance(config());
+        HazelcastInstance newcomer = factory.newHazelcastInstance(config().setLiteMember(true));
+        LocalInstance center = new LocalInstance(newcomer, InstantSource.system(), "Gotham", status -> {});
+
+        claims(whenMapIsAskedFor(newcomer, only::shutdown)).renewAtStart(center);
+
+        assertThat(claims(newcomer).all()).containsOnlyKeys("Gotham");
+    }
+
+    @Test
+    void instanceWhoseClaimIsTakenOverDuringItsStartGetsTheNextCity() {
+        HazelcastInstance member = factory.newHazelcastInstance(config());
+        Claim other = claimOfNewMember();
+        NameClaims claims = claims(member);
+
+        LocalInstance self = claims.admit(city -> {
+            member.getMap(NameClaims.MAP).set("Gotham", other);
+            return mock(call -> switch (call.getMethod().getName()) {
+                case "name" -> city;
+                case "id" -> member.getCluster().getLocalMember().getUuid();
+                default -> "";
+            });
+        });
+
+        assertThat(self.name()).isEqualTo("Metropolis");
+    }
+
+    /** Hazelcast ignores a list of members that overtakes the end of a member's own join. */
+    @Test
+    void instanceThatDoesNotKnowANewerOneYetLeavesItsCityAlone() {
+        HazelcastInstance oldest = factory.newHazelcastInstance(config());
+        claims(oldest).claim();
+        HazelcastInstance unaware = factory.newHazelcastInstance(config().setLiteMember(true));
+        dropOperationsBetween(
+                oldest, unaware, ClusterDataSerializerHook.F_ID, List.of(ClusterDataSerializerHook.MEMBER_INFO_UPDATE));
+        HazelcastInstance newest = factory.newHazelcastInstance(config().setLiteMember(true));
+
+        assertThat(claims(newest).claim()).isEqualTo("Metropolis");
+        assertThat(claims(unaware).claim()).isEqualTo("Capitol");
+
+        assertThat(unaware.getCluster().getMembers()).hasSize(2);
+        resetPacketFiltersFrom(oldest);
+    }
+
+    @Test
+    void cityOfAnInstanceThatLeftBeforeTheStartIsFree() {
+        HazelcastInstance oldest = factory.newHazelcastInstance(config());
+        claims(oldest).claim();
+        HazelcastInstance gone = factory.newHazelcastInstance(config().setLiteMember(true));
+        assertThat(claims(gone).claim()).isEqualTo("Metropolis");
+        gone.shutdown();
+        await().until(() -> oldest.getCluster().getMembers().size() == 1);
+
+        assertThat(claims(factory.newHazelcastInstance(config().setLiteMember(true)))
+                        .claim())
+                .isEqualTo("Metropolis");
+        assertThat(oldest.getMap(NameClaims.VERSIONS).size()).isEqualTo(2);
+    }
+
+    @Test
+    void afterAMergeAnApplicationGivesUpItsCityButACenterDoesNot() {
+        HazelcastInstance member = factory.newHazelcastInstance(config());
+        Claim other = claimOfNewMember();
+        NameClaims claims = claims(member);
+        member.getMap(NameClaims.MAP).set("Gotham", other);
+        LocalInstance center = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
+        center.extend(() -> "", UnaryOperator.identity());
+        LocalInstance application = new LocalInstance(member, InstantSource.system(), "Gotham", status -> {});
+
+        assertThatThrownBy(() -> claims.renew(center)).hasMessageContaining("Gotham is taken");
+        claims.renew(application);
+
+        assertThat(application.name()).isEqualTo("Metropolis");
+    }
+
+    @Test
+    void applicationIsNamedAfterItsHostAndPortAlsoIfAllCitiesAreTaken() {
+        HazelcastInstance member = startPod("shop-7d9f");
+        Claim other = claimOfNewMember();
+        CITIES.forEach(city -> member.getMap(NameClaims.MAP).set(city, other));
+        String name =
+                "shop-7d9f:" + member.getCluster().getLocalMember().getAddress().getPort();
+
+        assertThat(claims(member).claim()).isEqualTo(name);
+        assertThat(claims(member, "dispatch.city=blue").claim()).isEqualTo("blue");
+
+        member.getMap(NameClaims.MAP).set(name, other);
+        assertThat(claims(member).claim())
+                .as("on a second machine with that host name")
+                .isEqualTo(name + "-2");
+    }
+
+    @Test
+    void applicationDeletesTheClaimsOfPodsThatAreGone() {
+        HazelcastInstance oldest = startPod("shop-a");
+        String oldestName = claims(oldest).claim();
+        HazelcastInstance gone = startPod("shop-b");
+        claims(gone).claim();
+        gone.shutdown();
+        await().until(() -> oldest.getCluster().getMembers().size() == 1);
+
+        String newestName = claims(startPod("shop-c")).claim();
+
+        assertThat(claims(oldest).all()).containsOnlyKeys(oldestName, newestName);
+        assertThat(oldest.getMap(NameClaims.VERSIONS).size()).isEqualTo(2);
+    }
+
+    private HazelcastInstance startPod(String host) {
+        Config config = config();
+        config.getMemberAttributeConfig().setAttribute(MemberConfig.HOST, host);
+        return factory.newHazelcastInstance(config);
+    }
+
+    private Claim claimOfNewMember() {
+        return new Claim(
+                factory.newHazelcastInstance(config())
+                        .getCluster()
+                        .getLocalMember()
+                        .getUuid(),
+                "",
+                "");
+    }
+
+    private static NameClaims claims(HazelcastInstance member, String... settings) {
+        DispatchProperties properties = TestSettings.of(settings);
+        return new NameClaims(
+                member,
+                new InstanceConfiguration().passwordKey(properties),
+                properties,
+                Optional.of(new NameClaims.Choices(CITIES)));
+    }
+
+    private static HazelcastInstance whenMapIsAskedFor(HazelcastInstance member, Runnable action) {
+        return mock(member.getClass(), call -> {
+            if (call.getMethod().getName().equals("getMap")) {
+                action.run();
+            }
+            return call.getMethod().invoke(member, call.getArguments());
+        });
+    }
+
+    private static Config config() {
+        Config config = new Config().setProperty("hazelcast.logging.type", "none");
+        CompactType.register(config, List.of(recordType("dispatch.claim", Claim.class)));
+        return config;
+    }
+}

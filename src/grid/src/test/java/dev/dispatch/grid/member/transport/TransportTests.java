@@ -1,0 +1,240 @@
+package dev.dispatch.grid.member.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.InMemoryFormat;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.HazelcastInternals;
+import dev.dispatch.grid.member.LoopbackMembers;
+import dev.dispatch.grid.member.RecordCodec;
+import dev.dispatch.testing.Slow;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Real members with different numbers of partition threads. Each entry is a text, to which processors append words. */
+@Slow
+class TransportTests {
+    private static final String MAP = "texts";
+    private static final int KEYS = 200;
+
+    /** Holds each replay of the word "slow". */
+    private static final Semaphore REPLAYS = new Semaphore(0);
+
+    /** Appends a word, and answers the new text. Some words have a special effect. */
+    public record Append(String word, boolean isReplay) implements EntryProcessor<Integer, String, String>, Deferrable {
+        @Override
+        public String process(Map.Entry<Integer, String> entry) {
+            if (word.equals(isReplay ? "missed" : "wrong")) {
+                throw new IllegalArgumentException(word);
+            }
+            if (isReplay && word.equals("slow")) {
+                REPLAYS.acquireUninterruptibly();
+            }
+            entry.setValue((Objects.toString(entry.getValue(), "") + " " + word).strip());
+            return entry.getValue();
+        }
+
+        @Override
+        public Append getBackupProcessor() {
+            return new Append(word, true);
+        }
+
+        @Override
+        public boolean canWait() {
+            return word.equals("patient");
+        }
+
+        @Override
+        public void requestSuccessor(int key) {}
+    }
+
+    @RegisterExtension
+    final LoopbackMembers members = new LoopbackMembers();
+
+    private final HazelcastInstance caller = start(2);
+    private final HazelcastInstance other = start(3);
+
+    @AfterEach
+    void releaseReplays() {
+        REPLAYS.release(REPLAYS.getQueueLength());
+    }
+
+    @Test
+    void eachAcknowledgedChangeIsMadeOnceWhileEntriesMigrateAndFailOver() {
+        Map<String, CompletableFuture<String>> calls = new HashMap<>();
+        keyOf(other);
+        CompletableFuture<Void> changes = CompletableFuture.runAsync(() -> {
+            HazelcastInstance third = start(1);
+            keyOf(third);
+            third.shutdown();
+        });
+        await().atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> {
+                    appendWords(calls, 20);
+                    return changes.isDone();
+                });
+        changes.join();
+        await().until(() -> calls.values().stream().allMatch(CompletableFuture::isDone)
+                && caller.getPartitionService().isClusterSafe());
+        appendWords(calls, KEYS); // no copy of a whole entry follows, so only their replays bring these to the backups
+        await().until(() -> calls.values().stream().allMatch(CompletableFuture::isDone));
+
+        other.getLifecycleService().terminate();
+
+        List<String> words = IntStream.range(0, KEYS)
+                .mapToObj(this::text)
+                .flatMap(text -> Stream.of(text.split(" ")))
+                .toList();
+        calls.values().stream()
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .forEach(call ->
+                        assertThatThrownBy(call::join).hasCauseInstanceOf(IndeterminateOperationStateException.class));
+        calls.values().removeIf(CompletableFuture::isCompletedExceptionally);
+        assertThat(calls).hasSizeGreaterThan(KEYS);
+        calls.keySet().removeAll(Set.copyOf(words));
+        assertThat(calls.keySet()).as("lost").isEmpty();
+        assertThat(Set.copyOf(words)).as("without duplicates").hasSameSizeAs(words);
+    }
+
+    @Test
+    void callWaitsWhileItsEntryMigrates() {
+        for (HazelcastInstance owner : List.of(caller, other)) {
+            int key = keyOf(owner);
+            var partitions = HazelcastInternals.node(owner).partitionService.getPartitionStateManager();
+            await().until(() -> partitions.trySetMigratingFlag(entry(key).partition()));
+
+            CompletableFuture<String> call = append(key, "once");
+            await().during(Duration.ofMillis(300)).until(() -> !call.isDone());
+            partitions.clearMigratingFlag(entry(key).partition());
+
+            assertThat(call.join()).isEqualTo("once");
+        }
+    }
+
+    @Test
+    void callFailsIfItsBackupDoesNotConfirmOrItsOwnerLeaves() {
+        int own = keyOf(caller);
+        int remote = keyOf(other);
+        assertThatThrownBy(append(own, "slow")::join).hasCauseInstanceOf(IndeterminateOperationStateException.class);
+        releaseReplays();
+        append(own, "fast").join();
+
+        CompletableFuture<String> call = append(remote, "slow");
+        await().until(REPLAYS::hasQueuedThreads);
+        other.getLifecycleService().terminate();
+
+        assertThatThrownBy(call::join)
+                .hasCauseInstanceOf(IndeterminateOperationStateException.class)
+                .hasMessageContaining("The owner has left");
+    }
+
+    @Test
+    void failuresSpareTheRestOfABatchAndABackupWithAGapIsRepaired() {
+        int key = keyOf(other);
+        List<CompletableFuture<String>> calls = BatchScope.call(() -> Stream.of("first", "wrong", "missed", "last")
+                .map(word -> append(key, word))
+                .toList());
+
+        assertThatThrownBy(calls.get(1)::join).hasCauseInstanceOf(IllegalArgumentException.class);
+        assertThat(calls.get(3).join()).isEqualTo("first missed last");
+        await().until(caller.getPartitionService()::isClusterSafe);
+        other.getLifecycleService().terminate();
+        assertThat(text(key)).isEqualTo("first missed last");
+    }
+
+    @Test
+    void deferredProcessorKeepsItsPlaceAndNeedsNoSuccessor() {
+        for (int key : List.of(keyOf(caller), keyOf(other))) {
+            var unused = append(key, "patient");
+            assertThat(append(key, "next").join()).isEqualTo("patient next");
+            assertThat(append(key, "patient").join()).isEqualTo("patient next patient");
+        }
+    }
+
+    @Test
+    void callsFailWhenTheirMemberEnds() {
+        EntryId entry = entry(keyOf(caller));
+        Transport transport = Transport.of(caller);
+        // The scope holds the call back until its member has ended
+        CompletionStage<String> open = BatchScope.call(() -> {
+            CompletionStage<String> call = transport.submit(entry, new Append("early", false));
+            caller.getLifecycleService().terminate();
+            return call;
+        });
+
+        for (CompletionStage<String> call : List.of(open, transport.submit(entry, new Append("late", false)))) {
+            assertThatThrownBy(call.toCompletableFuture()::join)
+                    .hasCauseInstanceOf(HazelcastInstanceNotActiveException.class);
+        }
+    }
+
+    private void appendWords(Map<String, CompletableFuture<String>> calls, int count) {
+        for (int left = count; left > 0; left--) {
+            String word = "w" + calls.size();
+            calls.put(word, append(calls.size() % KEYS, word));
+        }
+    }
+
+    private CompletableFuture<String> append(int key, String word) {
+        return Transport.of(caller).submit(entry(key), new Append(word, false)).toCompletableFuture();
+    }
+
+    private EntryId entry(int key) {
+        return new EntryId(
+                MAP, key, caller.getPartitionService().getPartition(key).getPartitionId());
+    }
+
+    private String text(int key) {
+        return String.valueOf(caller.getMap(MAP).get(key));
+    }
+
+    /** Waits until a member owns a key, and no entry migrates. */
+    private int keyOf(HazelcastInstance owner) {
+        int key = await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> IntStream.range(0, KEYS)
+                                .filter(each -> owner.getCluster()
+                                        .getLocalMember()
+                                        .equals(caller.getPartitionService()
+                                                .getPartition(each)
+                                                .getOwner()))
+                                .findFirst(),
+                        OptionalInt::isPresent)
+                .orElseThrow();
+        LoopbackMembers.awaitPartitionTable(List.of(caller, other));
+        return key;
+    }
+
+    private HazelcastInstance start(int threads) {
+        Config config = members.config(Map.of("dispatch.cluster.failure-detection", "30s"))
+                .setProperty("hazelcast.operation.thread.count", "" + threads)
+                .addMapConfig(new MapConfig(MAP).setInMemoryFormat(InMemoryFormat.OBJECT));
+        CompactType.register(config, List.of(RecordCodec.recordType("test.append", Append.class)));
+        Transport.configure(config);
+        HazelcastInstance member = members.start(config);
+        CompactType.replicateSchemas(member);
+        return member;
+    }
+}

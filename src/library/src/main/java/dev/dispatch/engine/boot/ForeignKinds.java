@@ -1,0 +1,135 @@
+package dev.dispatch.engine.boot;
+
+import dev.dispatch.engine.boot.KindDirectory.Description;
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.ClusterMonitor;
+import dev.dispatch.worker.Workers;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Serves the kinds that only other instances have, as during a rolling deploy. Each instance owns a share of the rosters of every kind. So
+ * calls for these workers succeed only if this instance loads and saves them. Thread-safe.
+ */
+final class ForeignKinds {
+    private static final long RETRY_MILLIS = 250;
+    private static final long STOP_MILLIS = 10_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final KindDirectory directory;
+    private final ClusterMonitor watch;
+    private final Function<Description, ForeignKind> starter;
+    private final StoreRegistrations stored;
+    private final ErrorHandler failures;
+    private final Map<String, ForeignKind> kinds = new ConcurrentHashMap<>();
+
+    private final Semaphore changes = new Semaphore(0);
+    private final Thread thread = new Thread(this::run, "foreign-kinds");
+    private volatile boolean isStopped;
+
+    /** {@code starter} is called once for each kind. */
+    ForeignKinds(
+            KindDirectory directory,
+            ClusterMonitor watch,
+            Function<Description, ForeignKind> starter,
+            StoreRegistrations stored,
+            ErrorHandler failures) {
+        this.directory = directory;
+        this.watch = watch;
+        this.starter = starter;
+        this.stored = stored;
+        this.failures = failures;
+    }
+
+    void start() {
+        watch.subscribe(changes::release);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** The kinds whose bean another instance has now. */
+    Stream<KindClient<?>> deployed() {
+        return kinds.values().stream().filter(kind -> kind.isDeployed).map(kind -> kind.client);
+    }
+
+    private void run() {
+        while (!isStopped) {
+            long pause = RETRY_MILLIS;
+            try {
+                pause = step() ? Long.MAX_VALUE : RETRY_MILLIS;
+            } catch (RuntimeException | Error e) {
+                failures.handleError(e);
+            }
+            try {
+                var unused = changes.tryAcquire(pause, TimeUnit.MILLISECONDS);
+                changes.drainPermits();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+        }
+    }
+
+    /** Returns whether nothing is left to do until the cluster changes. */
+    private boolean step() {
+        boolean hasAllAnswers = directory.refresh();
+        Map<String, Description> deployed = directory.foreign();
+        deployed.values().forEach(this::serve);
+        kinds.forEach((name, kind) -> kind.isDeployed = deployed.containsKey(name));
+        if (!hasAllAnswers) {
+            return false; // an instance that has not answered may have a kind that seems gone
+        }
+        boolean isDone = true;
+        for (ForeignKind kind : kinds.values()) {
+            isDone &= kind.isDeployed || release(kind);
+        }
+        return isDone;
+    }
+
+    private void serve(Description description) {
+        ForeignKind kind = kinds.computeIfAbsent(description.name(), name -> starter.apply(description));
+        stored.put(description, kind.rosters(), kind);
+        if (!kind.isDeployed) {
+            log.info(
+                    "Only other instances have the Worker bean {}; this one keeps its share of these workers, but takes none of their turns",
+                    description.name());
+            kind.rosters().setServed(true);
+            watch.wakeLoops();
+        }
+    }
+
+    /** Stops serving a kind that has left the cluster. Returns false if the store still lacks changes. */
+    private boolean release(ForeignKind kind) {
+        if (kind.rosters().isServed()) {
+            if (!kind.flush()) {
+                return false;
+            }
+            log.info(
+                    "No instance has the Worker bean {} any more; its workers wait",
+                    kind.client.kind().name());
+            kind.rosters().setServed(false);
+            watch.wakeLoops();
+        }
+        kind.invalidate(); // after each change of the cluster, because rosters can move here
+        return true;
+    }
+
+    /** Starts no more kinds. The caller stops their runners. */
+    void stop() {
+        isStopped = true;
+        changes.release();
+        try {
+            thread.join(STOP_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package dev.dispatch.engine.boot;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.boot.KindDirectory.Description;
+import dev.dispatch.engine.call.FollowUpDelivery;
+import dev.dispatch.engine.call.FollowUpForwarder;
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.ClusterMonitor;
+import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.HeapSurvey;
+import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
+import dev.dispatch.engine.cluster.protocol.OwnerClocks;
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.NamingStrategyCheck;
+import dev.dispatch.engine.turn.NewsListener;
+import dev.dispatch.engine.turn.TurnLoopLifecycle;
+import dev.dispatch.engine.turn.pool.ApplicationPool;
+import dev.dispatch.engine.turn.pool.CallerLimit;
+import dev.dispatch.engine.turn.pool.PoolGate;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.member.transport.Transport;
+import dev.dispatch.grid.registry.RosterMerges;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StartRefusedException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/**
+ * Starts and stops what each kind needs at this instance: its rosters, its {@link TurnLoopLifecycle}, its {@link KindClient} and its share of the store.
+ * {@link ForeignKinds} adds kinds while the instance runs. Thread-safe.
+ */
+final class RunningKinds {
+
+    /** The Hazelcast map of a kind's rosters is named by this prefix and the kind. */
+    static final String ROSTER_MAP_PREFIX = "workers.";
+
+    /** The Hazelcast map of the stack traces of all kinds. */
+    static final String STACK_TRACE_MAP = "stack-traces";
+
+    private static final int FORWARDING_THREADS = 2;
+
+    private record Running(KindClient<?> client, TurnLoopLifecycle<?> turns) {}
+
+    private final HazelcastInstance member;
+    private final Instances instances;
+    private final DispatchProperties properties;
+    private final TaskFailures failures;
+    private final InstantSource clock;
+    private final InstantSource clusterClock;
+    private final Optional<WorkerStore> store;
+    private final KindClient.Context calls;
+    private final WorkerEvents events;
+    private final List<PoolGate> gates;
+
+    /** Starts no thread before the first follow-up. After the stop, the next owners of the rosters forward the rest. */
+    private final ScheduledExecutorService forwarding = new ScheduledThreadPoolExecutor(
+            FORWARDING_THREADS,
+            new CustomizableThreadFactory("worker-follow-ups-"),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private final Map<String, KindRosterClient> rosterClients = new ConcurrentHashMap<>();
+    private final List<RosterMerges> merges = new CopyOnWriteArrayList<>();
+    private final List<Running> all = new CopyOnWriteArrayList<>();
+
+    /** The kinds whose Worker beans this instance has. */
+    private final List<Running> own = new CopyOnWriteArrayList<>();
+
+    // Both are empty before the start, and without kinds
+    private volatile Optional<ClusterMonitor> watch = Optional.empty();
+    private volatile Optional<ForeignKinds> foreign = Optional.empty();
+
+    /** Starts nothing yet. {@code engine} has the beans of {@link EngineConfiguration}. */
+    RunningKinds(BeanFactory engine, Optional<WorkerStore> store, List<ApplicationPool> pools, InstantSource clock) {
+        this.member = engine.getBean(HazelcastInstance.class);
+        this.instances = engine.getBean(Instances.class);
+        this.properties = engine.getBean(DispatchProperties.class);
+        this.failures = engine.getBean(TaskFailures.class);
+        this.clusterClock = engine.getBean("clusterClock", InstantSource.class);
+        this.clock = clock;
+        this.store = store;
+        this.gates = pools.stream().map(pool -> new PoolGate(pool, clock)).toList();
+        member.getUserContext().put(OwnerClocks.KEY, new OwnerClocks(clock, clusterClock));
+        this.events = engine.getBean(WorkerEvents.class);
+        HeapSurvey survey = new HeapSurvey(
+                instances, rosterClients, 1 + properties.cluster().backups(), CurrentTurn::bytesOfAllFollowUps);
+        FollowUpForwarder followUps = new FollowUpForwarder(
+                new FollowUpDelivery(this::findForFollowUps, clock), this::forwardLater, failures.of("follow-ups"));
+        this.calls = new KindClient.Context(
+                store,
+                new HeapBudget(survey::measure, System::nanoTime),
+                Acknowledgments.register(member, instances.process()),
+                followUps,
+                new CallerLimit(pools));
+    }
+
+    private FollowUpDelivery.@Nullable Kind findForFollowUps(String kind) {
+        return all.stream()
+                .map(Running::client)
+                .filter(client -> client.kind().name().equals(kind))
+                .findAny()
+                .map(client -> new FollowUpDelivery.Kind(client.kind(), client.rosters(), client::checkKey))
+                .orElse(null);
+    }
+
+    private void forwardLater(Runnable task, Duration delay) {
+        var unused = forwarding.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Accepts calls for these kinds, and loads and saves their rosters. Takes no scheduled turns yet.
+     *
+     * @throws StartRefusedException if the settings or the stored states of a kind do not fit this instance
+     */
+    void start(Collection<KindClient<?>> kinds) {
+        new MemberKinds(member.getCluster()).warnOfMissingKinds();
+        for (KindClient<?> kind : kinds) {
+            NamingStrategyCheck.run(
+                    kind.kind(),
+                    rosters(kind.kind().name()),
+                    instances.processes().size() > 1,
+                    store);
+        }
+        store.ifPresent(opened -> opened.connect(member, instances, calls.acknowledgments(), heap()));
+        watch = rosterClients.values().stream()
+                .findAny()
+                .map(any -> ClusterMonitor.start(member, any, clock, failures.of("cluster-watch")));
+
+        StoreRegistrations stored = new StoreRegistrations();
+        for (KindClient<?> kind : kinds) {
+            Running running = startKind(kind, gates);
+            running.turns().answerCallsOnly();
+            own.add(running);
+            stored.put(Description.of(kind.kind()), rosters(kind.kind().name()), kind);
+        }
+        store.ifPresent(opened -> watch.ifPresent(cluster -> cluster.subscribe(opened.commitLoop()::requestReview)));
+        store.ifPresent(stored::start);
+
+        KindDirectory directory = new KindDirectory(
+                member,
+                instances.gate(),
+                kinds.stream().map(kind -> Description.of(kind.kind())).toList());
+        foreign = watch.map(cluster ->
+                new ForeignKinds(directory, cluster, this::startForeignKind, stored, failures.of("foreign-kinds")));
+        foreign.ifPresent(ForeignKinds::start);
+    }
+
+    private Running startKind(KindClient<?> kind, List<PoolGate> pools) {
+        KindRosterClient rosterClient = rosterClient(kind.kind().name());
+        Committer committer = store.map(WorkerStore::commitLoop).orElse(null);
+        StoredKeys keys = store.map(WorkerStore::keys).orElse(null);
+        NewsListener listener = (name, roster, news) -> {
+            kind.onNews(roster, news);
+            events.on(name, roster, news);
+        };
+        TurnLoopLifecycle<?> turns = new TurnLoopLifecycle<>(
+                kind.kind(),
+                rosterClient,
+                new TurnLoopLifecycle.Context(
+                        member, watch.orElseThrow(), committer, pools, clock, clusterClock, failures, keys, listener));
+        Running running = new Running(kind, turns);
+        kind.kind().observer().stackTraces().shareIn(member.getMap(STACK_TRACE_MAP));
+        kind.open(rosterClient, calls);
+        all.add(running);
+        turns.start();
+        return running;
+    }
+
+    private ForeignKind startForeignKind(Description description) {
+        ForeignKind kind = new ForeignKind(description, rosters(description.name()), clock);
+        var unused = startKind(kind.client, List.of()); // it takes no turns, so it needs no connection pool
+        return kind;
+    }
+
+    HeapBudget heap() {
+        return calls.heap();
+    }
+
+    KindRosters rosters(String kind) {
+        return rosterClient(kind).rosters();
+    }
+
+    private KindRosterClient rosterClient(String kind) {
+        return rosterClients.computeIfAbsent(kind, this::connect);
+    }
+
+    private KindRosterClient connect(String kind) {
+        KindRosters rosters = new KindRosters(
+                member,
+                Transport.of(member),
+                instances,
+                ROSTER_MAP_PREFIX + kind,
+                store.isPresent(),
+                "The instance where this worker belongs has not loaded it yet");
+        RosterMerges merge = new RosterMerges(rosters, List::of, failures);
+        merges.add(merge);
+        if (store.isEmpty()) { // with a store, an instance drops its rosters before it rejoins
+            merge.listenTo(member);
+        }
+        return new KindRosterClient(rosters, instances, properties, System::nanoTime, LockSupport::parkNanos);
+    }
+
+    /** Begins the turns of this instance's own kinds. */
+    void takeTurns(TaskScheduler background) {
+        MemberKinds members = new MemberKinds(member.getCluster());
+        for (Running kind : own) {
+            String name = kind.client().kind().name();
+            kind.turns().takeTurns(kind.client().rosters(), background, () -> members.processesWith(name));
+        }
+    }
+
+    /** The runners of this instance's own kinds, in the order of their names. */
+    Map<String, TurnLoopLifecycle<?>> turnRunners() {
+        Map<String, TurnLoopLifecycle<?>> runners = new TreeMap<>();
+        own.forEach(kind -> runners.put(kind.client().kind().name(), kind.turns()));
+        return runners;
+    }
+
+    /** The kinds whose Worker beans only other instances have. */
+    Stream<KindClient<?>> foreignKinds() {
+        return foreign.stream().flatMap(ForeignKinds::deployed);
+    }
+
+    /** Whether this instance owns no rosters, and has delivered the results of all its turns. */
+    boolean areIdle() {
+        return own.stream().allMatch(kind -> kind.turns().isIdle());
+    }
+
+    /** See {@link KindRosters#wereLoaded}. */
+    boolean wereLoaded() {
+        return rosterClients.values().stream()
+                .allMatch(client -> client.rosters().wereLoaded());
+    }
+
+    /** Runs an action soon if rosters of any instance wait in the store for room. */
+    void onHeapShortage(Runnable action) {
+        for (KindRosterClient client : rosterClients.values()) {
+            var unused = client.rosters()
+                    .submit(client.keys(), new FindHeapShortage())
+                    .thenAccept(shortages -> {
+                        if (!shortages.isEmpty()) {
+                            action.run();
+                        }
+                    });
+        }
+    }
+
+    /** The rosters of a kind whose owners lack its bean, each with the name of its owner. */
+    Map<Integer, String> strandedRosters(String kind) {
+        KindRosters rosters = rosters(kind);
+        return rosters.all().stream()
+                .filter(key -> rosters.owner(key)
+                        .filter(owner -> !MemberKinds.of(owner).contains(kind))
+                        .isPresent())
+                .collect(Collectors.toMap(key -> key, rosters::ownerName));
+    }
+
+    /** Refuses all calls with this message, and interrupts all turns. */
+    void abort(String message) {
+        forwarding.shutdownNow();
+        for (Running kind : all) {
+            kind.client().refuse(message);
+            kind.turns().endTurns();
+            kind.turns().interruptTurns();
+        }
+    }
+
+    /** Refuses calls, stops the loops, and saves for the last time. Turns must have ended, because they may make calls. */
+    void stop() {
+        foreign.ifPresent(ForeignKinds::stop);
+        all.forEach(kind -> kind.client().refuse("This instance is stopping, and accepts no more calls"));
+        forwarding.shutdownNow();
+        for (Running kind : all) {
+            kind.client().close(); // before the last save, which must contain each acknowledged call
+            kind.turns().stop();
+        }
+        watch.ifPresent(ClusterMonitor::stop);
+        store.ifPresent(WorkerStore::stop);
+        merges.forEach(RosterMerges::close);
+    }
+}

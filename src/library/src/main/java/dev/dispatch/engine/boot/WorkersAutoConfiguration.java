@@ -1,0 +1,157 @@
+package dev.dispatch.engine.boot;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.call.WorkersRegistrar;
+import dev.dispatch.engine.call.testkit.ManualClock;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.turn.recurring.JobSettings;
+import dev.dispatch.engine.turn.recurring.RecurringMethod;
+import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.settings.UnknownSettings;
+import dev.dispatch.worker.Recurring;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigureOrder;
+import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindResult;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Runs the {@link Worker} beans and {@link Recurring} methods of an application, and adds {@link Workers} for each kind. */
+@AutoConfiguration
+@AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE) // other auto-configurations may add workers or jobs
+@Conditional(WorkersAutoConfiguration.HasWorkers.class)
+@ConditionalOnMissingBean(ManualClock.class)
+class WorkersAutoConfiguration {
+
+    @Bean
+    @Conditional(Enabled.class)
+    WorkerEngine workerEngine(ConfigurableApplicationContext application, ObjectProvider<LoggingSystem> logging) {
+        LoggingSystem loggers =
+                logging.getIfAvailable(() -> LoggingSystem.get(getClass().getClassLoader()));
+        return new WorkerEngine(application.getBeanFactory(), new EngineContext(application, loggers));
+    }
+
+    @Bean
+    @Conditional(Enabled.class)
+    TurnPhase dispatchTurnPhase(WorkerEngine engine) {
+        return new TurnPhase(engine);
+    }
+
+    static <T> BindResult<T> bind(Environment settings, String name, Class<T> type) {
+        try {
+            return Binder.get(settings).bind(name, type);
+        } catch (BindException e) {
+            throw InvalidSettingsException.of(e);
+        }
+    }
+
+    @Bean
+    static WorkersRegistrar workersRegistrar(Environment settings, ListableBeanFactory beans) {
+        requireSpringBoot4();
+        return new WorkersRegistrar(
+                Workers.class,
+                kinds -> {
+                    if (isEnabled(settings)) {
+                        UnknownSettings.warnInApplication(
+                                settings, kinds, WorkerSettings.class, jobSettings(settings, beans));
+                    }
+                },
+                kind -> isEnabled(settings) ? beans.getBean(WorkerEngine.class).add(kind) : refusing(kind));
+    }
+
+    private static List<ConfigurationPropertyName> jobSettings(Environment settings, ListableBeanFactory beans) {
+        return RecurringMethod.findAll(beans).stream()
+                .flatMap(job -> JobSettings.namesOf(job.name(settings)))
+                .toList();
+    }
+
+    /** Runs before the application creates its beans, so nothing has touched its database yet. */
+    private static void requireSpringBoot4() {
+        String version = SpringBootVersion.getVersion();
+        if (version.startsWith("3.")) {
+            throw new StartRefusedException(
+                    "Dispatch needs Spring Boot 4.0 or later, but this application has " + version);
+        }
+    }
+
+    private static Workers<?> refusing(WorkerKind<?> kind) {
+        KindClient<?> client = new KindClient<>(kind, InstantSource.system());
+        client.refuse("The workers of %s cannot be used, as dispatch.enabled=false".formatted(kind.name()));
+        return client.workers();
+    }
+
+    static boolean isEnabled(Environment settings) {
+        return bind(settings, "dispatch.enabled", Boolean.class).orElse(true);
+    }
+
+    /** Explains the 404 of the console in a web application without Spring MVC, such as one on WebFlux or Jersey. */
+    @ConditionalOnWebApplication
+    @Conditional({Enabled.class, WorkersWebConfiguration.Enabled.class})
+    static class ConsoleCheck {
+        private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+        @Bean
+        SmartInitializingSingleton dispatchConsoleCheck(ListableBeanFactory beans) {
+            return () -> {
+                if (!beans.containsBean(WorkersWebConfiguration.ROUTES)) {
+                    log.warn(
+                            "The console and its API are off, because they need Spring MVC and do not run on WebFlux; the workers are not affected. Set dispatch.web.enabled=false to hide this warning");
+                }
+            };
+        }
+    }
+
+    static class HasWorkers extends AnyNestedCondition {
+        HasWorkers() {
+            super(ConfigurationPhase.REGISTER_BEAN);
+        }
+
+        @ConditionalOnBean(Worker.class)
+        static class OnWorkerBean {}
+
+        @Conditional(HasJobs.class)
+        static class OnRecurringMethod {}
+    }
+
+    static class HasJobs implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return !RecurringMethod.findAll(Objects.requireNonNull(context.getBeanFactory()))
+                    .isEmpty();
+        }
+    }
+
+    /** Replaces {@code @ConditionalOnProperty}, which treats {@code off}, {@code no} and {@code 0} as true. */
+    static class Enabled implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return isEnabled(context.getEnvironment());
+        }
+    }
+}

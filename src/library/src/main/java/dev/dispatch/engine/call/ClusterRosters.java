@@ -1,0 +1,114 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
+final class ClusterRosters implements RosterAccess, ReplySource {
+    private record Connection(RosterAccess client, ReplySource replies, LongConsumer reserveHeap, Gate gate) {}
+
+    /** Each change holds the read lock. */
+    private final ReadWriteLock changes = new ReentrantReadWriteLock();
+
+    private volatile @Nullable Connection connection;
+    private volatile @Nullable String refusal;
+
+    /** Accepts calls from now on. */
+    void open(RosterAccess client, ReplySource replies, LongConsumer reserveHeap, Gate gate) {
+        connection = new Connection(client, replies, reserveHeap, gate);
+    }
+
+    /** Refuses all further calls, with this message. */
+    void refuse(String message) {
+        refusal = message;
+    }
+
+    /** After {@link #refuse}, waits until each change that is under way has been acknowledged or has failed. */
+    void close() {
+        changes.writeLock().lock();
+        changes.writeLock().unlock();
+    }
+
+    private Connection connection() {
+        Connection opened = connection;
+        String message = refusal;
+        if (message != null) {
+            throw new WorkersUnavailableException(message, null);
+        }
+        if (opened == null) {
+            throw new IllegalStateException(
+                    "Workers can be used once the application has started, such as in an ApplicationRunner");
+        }
+        return opened;
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return connection().client().keys();
+    }
+
+    /** Works after the stop too, because a row of the outbox needs only the database. */
+    @Override
+    public int key(String name) {
+        return Objects.requireNonNullElseGet(connection, this::connection)
+                .client()
+                .key(name);
+    }
+
+    /** A stopped instance cannot measure the heaps. Its rows wait in the outbox until there is room. */
+    @Override
+    public void reserve(long bytes) {
+        Connection opened = connection;
+        if (opened != null && refusal == null) {
+            opened.reserveHeap().accept(bytes);
+        }
+    }
+
+    @Override
+    public void requireOpen() {
+        var unused = connection();
+    }
+
+    @Override
+    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        changes.readLock().lock();
+        try {
+            Connection opened = connection();
+            opened.gate().requireNotSuspended();
+            return opened.client().sum(commands);
+        } finally {
+            changes.readLock().unlock();
+        }
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        return connection().client().query(keys, query);
+    }
+
+    @Override
+    public Reply await(Function<Message.Caller, Message> send, Duration timeout) {
+        return connection().replies().await(send, timeout);
+    }
+
+    @Override
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return connection().client().locate(worker);
+    }
+}

@@ -1,0 +1,72 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.OutboxRow.Operation;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.worker.OnCommit;
+import dev.dispatch.worker.WorkerMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the changes of {@link OnCommit} at the call, and encodes each as a row. A subclass ties the rows to a commit. Thread-safe. */
+abstract class DeferredChanges<S> implements OnCommit<S> {
+
+    final KindWorkers<S> workers;
+
+    DeferredChanges(KindWorkers<S> workers) {
+        this.workers = workers;
+    }
+
+    /** {@code plainCall} makes the change of the row at once. */
+    abstract void submit(OutboxRow row, Runnable plainCall);
+
+    @Override
+    public void enlist(String name, S state) {
+        submit(row(Operation.ENLIST, name, encode(name, state), null), () -> workers.enlist(name, state));
+    }
+
+    @Override
+    public void put(String name, S state) {
+        submit(row(Operation.PUT, name, encode(name, state), null), () -> workers.put(name, state));
+    }
+
+    @Override
+    public void run(String name) {
+        submit(row(Operation.RUN, name, null, null), () -> workers.run(name));
+    }
+
+    @Override
+    public void terminate(String name) {
+        submit(row(Operation.TERMINATE, name, null, null), () -> workers.terminate(name));
+    }
+
+    @Override
+    public void send(String name, WorkerMessage<S> message) {
+        long now = workers.clock.millis();
+        Message encoded = workers.encoder.newMessage(name, message, now, null);
+        // The instance that applies the row may lack the bean, so the row carries the initial state
+        NewWorker initial = workers.encoder.initialWorker(encoded.name(), now);
+        workers.rosters.reserve(encoded.heapBytes());
+        submit(row(Operation.SEND, name, initial, encoded), () -> workers.sender.forward(encoded, initial));
+    }
+
+    /** Reserves the memory for the worker of a row, because nothing can refuse it after the commit. */
+    final void reserveWorker(OutboxRow row) {
+        if (row.worker() != null) {
+            workers.enlister.reserve(row.worker());
+        }
+    }
+
+    private NewWorker encode(String name, S state) {
+        return workers.encoder.newWorker(
+                name, state, workers.clock.millis(), 0, workers.encoder.kind().trace());
+    }
+
+    private OutboxRow row(
+            Operation operation, String givenName, @Nullable NewWorker worker, @Nullable Message message) {
+        String name = worker != null ? worker.name() : workers.encoder.checkName(givenName);
+        RosterId roster = new RosterId(workers.encoder.kind().name(), workers.rosters.key(name));
+        return new OutboxRow(0, roster, operation, workers.clock.millis(), name, worker, message);
+    }
+}

@@ -1,0 +1,153 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
+import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batch;
+import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batches;
+import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.FollowUp;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the follow-ups of a roster without a store to their targets, and then removes them from that roster. Each target gets its follow-ups in order, and
+ * deduplicates them by their receipts. So a new owner can repeat a delivery, even while the former owner still runs it. Thread-safe.
+ *
+ * <p>With a store, a round instead checks the keys of the messages that ended workers have left.
+ *
+ * @param kinds returns null for a kind that this instance does not know yet
+ */
+public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSource clock) {
+
+    /** A long round confirms in between, so that a failover repeats little work. */
+    private static final long CONFIRM_MILLIS = 1_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    /** A kind whose workers make or get follow-ups. */
+    public record Kind(WorkerKind<?> definition, RosterAccess rosters, KeyChecker keys) {}
+
+    /** The result of a round. */
+    public enum Progress {
+        /** The roster has no follow-ups. */
+        DONE,
+        /** Some follow-ups were applied, and the roster may have more. */
+        ADVANCED,
+        /** All follow-ups must wait, such as for a full mailbox or a running turn. */
+        BLOCKED
+    }
+
+    /**
+     * Runs one round, which offers each target its next follow-ups.
+     *
+     * @throws WorkersUnavailableException if the source does not answer
+     */
+    public Progress deliver(RosterId source) {
+        Kind kind = Objects.requireNonNull(kinds.apply(source.kind()));
+        RosterAccess rosters = kind.rosters();
+        int key = source.key();
+        Batches batches = rosters.query(Set.of(key), new FollowUpCommand.Find()).get(key);
+        if (batches != null && !batches.unchecked().isEmpty()) {
+            List<UUID> ids = batches.unchecked().stream().map(Message::id).toList();
+            List<KeyCheck> checks = batches.unchecked().stream()
+                    .map(each -> kind.keys().check(each, 0))
+                    .toList();
+            rosters.sum(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
+            return Progress.ADVANCED;
+        }
+        if (batches == null || batches.all().isEmpty()) {
+            return Progress.DONE;
+        }
+        if (rosters.sum(Map.of(key, FollowUpCommand.Verify.of(batches))) > 0) {
+            return Progress.BLOCKED;
+        }
+        Progress progress = Progress.BLOCKED;
+        for (Iterator<Batch> rest = batches.all().iterator(); rest.hasNext(); ) {
+            List<FollowUp> applied = applySome(rest);
+            if (!applied.isEmpty()) {
+                rosters.sum(Map.of(
+                        key,
+                        new FollowUpCommand.Confirm(
+                                applied.stream().map(FollowUp::id).toList())));
+                forgetReceipts(applied);
+                progress = Progress.ADVANCED;
+            }
+        }
+        return progress;
+    }
+
+    private List<FollowUp> applySome(Iterator<Batch> batches) {
+        List<FollowUp> applied = new ArrayList<>();
+        long start = clock.millis();
+        do {
+            Batch batch = batches.next();
+            applied.addAll(batch.followUps().subList(0, apply(batch)));
+        } while (batches.hasNext() && Math.abs(clock.millis() - start) < CONFIRM_MILLIS);
+        return applied;
+    }
+
+    private void forgetReceipts(List<FollowUp> confirmed) {
+        confirmed.stream()
+                .collect(Collectors.groupingBy(each -> each.row().roster()))
+                .forEach((target, its) -> Objects.requireNonNull(kinds.apply(target.kind()))
+                        .rosters()
+                        .sum(Map.of(target.key(), FollowUpCommand.Forget.of(its))));
+    }
+
+    /** Returns how many follow-ups the target has confirmed. */
+    private int apply(Batch batch) {
+        OutboxRow first = batch.followUps().get(0).row();
+        Kind kind = kinds.apply(first.roster().kind());
+        if (kind == null) {
+            return 0;
+        }
+        // A full mailbox must not block a terminate, which turns all its messages into dead letters
+        int limit = batch.endsTarget()
+                ? Integer.MAX_VALUE
+                : kind.definition().settings().maxMessages();
+        try {
+            return kind.rosters()
+                    .change(
+                            first.name(),
+                            new FollowUpCommand.Apply(
+                                    batch.followUps(), replacement(kind, first), limit, clock.millis()));
+        } catch (WorkersUnavailableException e) {
+            log.debug(
+                    "Could not apply the changes of afterTurn to {} ({}); retrying",
+                    first.name(),
+                    first.roster().kind(),
+                    e);
+            return 0;
+        }
+    }
+
+    private WorkerCommand.@Nullable UpdateWorker replacement(Kind kind, OutboxRow row) {
+        WorkerSnapshot worker = row.operation() == OutboxRow.Operation.PUT
+                ? kind.rosters().lookUp(row.name()).worker()
+                : null;
+        return worker == null
+                ? null
+                : new UpdateCommands<>(kind.definition(), clock)
+                        .forOutboxRow(worker, Objects.requireNonNull(row.worker()));
+    }
+}

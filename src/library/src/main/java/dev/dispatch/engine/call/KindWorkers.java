@@ -1,0 +1,145 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.OnCommit;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe. */
+public class KindWorkers<S> implements Workers<S> {
+
+    private final RollbackWarnings rollbacks;
+    private final WorkerReader<S> reader;
+
+    final RosterAccess rosters;
+    final InstantSource clock;
+    final WorkerEncoder<S> encoder;
+    final WorkerEnlister<S> enlister;
+    final StateUpdater<S> updater;
+    final MessageSender<S> sender;
+    final KindOnCommit<S> onCommit;
+
+    /** Creates workers without a store. */
+    public KindWorkers(WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, InstantSource clock) {
+        this(kind, rosters, replies, KeyChecker.WITHOUT_STORE, clock);
+    }
+
+    @SuppressWarnings("this-escape") // KindOnCommit only stores the reference
+    public KindWorkers(
+            WorkerKind<S> kind, RosterAccess rosters, ReplySource replies, KeyChecker keys, InstantSource clock) {
+        this.rosters = rosters;
+        this.clock = clock;
+        this.rollbacks = new RollbackWarnings(kind.name());
+        this.reader = new WorkerReader<>(kind, rosters);
+        this.encoder = new WorkerEncoder<>(kind);
+        this.enlister = new WorkerEnlister<>(encoder, rosters, clock);
+        this.updater = new StateUpdater<>(encoder, reader, enlister, rosters, clock);
+        this.sender = new MessageSender<>(encoder, rosters, replies, keys, clock);
+        this.onCommit = new KindOnCommit<>(this);
+    }
+
+    @Override
+    public OnCommit<S> onCommit() {
+        return onCommit;
+    }
+
+    @Override
+    public OnCommit<S> afterTurn(Turn turn) {
+        return new AfterTurn<>(this, turn);
+    }
+
+    @Override
+    public void send(String name, WorkerMessage<S> message) {
+        rollbacks.checkSend();
+        sender.send(name, message);
+    }
+
+    @Override
+    public S call(String name, WorkerMessage<S> message) {
+        return sender.call(name, message);
+    }
+
+    @Override
+    public boolean enlist(String name, S state) {
+        rollbacks.check("enlist");
+        return enlister.enlist(name, state);
+    }
+
+    @Override
+    public long enlist(Map<String, S> states) {
+        rollbacks.check("enlist");
+        return enlister.enlist(states);
+    }
+
+    @Override
+    public Optional<Status<S>> find(String name) {
+        return reader.find(name);
+    }
+
+    @Override
+    public Stream<Status<S>> stream() {
+        return reader.stream();
+    }
+
+    @Override
+    public S update(String name, UnaryOperator<S> change) {
+        rollbacks.check("update");
+        return updater.update(name, change);
+    }
+
+    @Override
+    public void put(String name, S state) {
+        byte[] json = encoder.encode(name, state);
+        rollbacks.check("put");
+        updater.put(name, state, json);
+    }
+
+    @Override
+    public boolean run(String name) {
+        rollbacks.check("run");
+        return steer(name, WorkerRoster.Control.RUN);
+    }
+
+    @Override
+    public boolean pause(String name) {
+        rollbacks.check("pause");
+        return steer(name, WorkerRoster.Control.PAUSE);
+    }
+
+    @Override
+    public boolean resume(String name) {
+        rollbacks.check("resume");
+        return steer(name, WorkerRoster.Control.RESUME);
+    }
+
+    @Override
+    public boolean terminate(String name) {
+        rollbacks.check("terminate");
+        return rosters.terminate(UUID.randomUUID(), named(name), clock.millis()) > 0;
+    }
+
+    private boolean steer(String name, WorkerRoster.Control steering) {
+        return rosters.change(
+                        named(name),
+                        part -> new WorkerCommand.ControlWorkers(UUID.randomUUID(), part, steering, clock.millis()))
+                > 0;
+    }
+
+    private static WorkerSelection named(String name) {
+        return WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.model.MessageHandler.SendResult;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.store.outbox.CurrentTransaction;
+import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.Rejections;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.worker.MailboxFullException;
+import dev.dispatch.worker.MessageFailedException;
+import dev.dispatch.worker.UnreadableStateException;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.InstantSource;
+import java.util.NoSuchElementException;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Puts messages into the mailboxes of one kind. Thread-safe. */
+record MessageSender<S>(
+        WorkerEncoder<S> encoder, RosterAccess rosters, ReplySource replies, KeyChecker keys, InstantSource clock) {
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    void send(String name, WorkerMessage<S> message) {
+        deliver(encoder.newMessage(name, message, clock.millis(), null));
+    }
+
+    S call(String name, WorkerMessage<S> message) {
+        WorkerKind<S> kind = encoder.kind();
+        requireFreeToWait();
+        Reply reply = replies.await(
+                caller -> {
+                    Message encoded = encoder.newMessage(name, message, clock.millis(), caller);
+                    deliver(encoded);
+                    return encoded;
+                },
+                kind.settings().timeout().plus(StateUpdater.EXTRA_WAIT));
+        byte[] state = reply.state();
+        if (state == null) {
+            throw new MessageFailedException(reply.failure(), Rejections.reasonOf(reply.failure()));
+        }
+        try {
+            return kind.codec().read(state).state();
+        } catch (IllegalStateException e) {
+            throw new UnreadableStateException(kind.name(), reply.name(), e);
+        }
+    }
+
+    /** Delivers a message whose sender has committed, and so cannot be refused. The sender has reserved the memory. */
+    void forward(Message message, @Nullable NewWorker initial) {
+        KeyCheck key = KeyCheck.NONE;
+        if (message.key() != null) {
+            if (offer(message, null, key) == SendResult.ACCEPTED) {
+                return;
+            }
+            try {
+                key = keys.check(message, 0);
+            } catch (WorkersUnavailableException e) {
+                log.debug("A committed message for {} has no place to wait; sending it unchecked", message.name(), e);
+            }
+        }
+        rosters.change(message.name(), new MessageCommand.Forward(message, initial, key, clock.millis()));
+    }
+
+    private void requireFreeToWait() {
+        if (CurrentTurn.isPresent()) {
+            throw new IllegalStateException(
+                    "call of %s is not allowed in a turn, because two workers could wait for each other; use afterTurn(turn).send"
+                            .formatted(encoder.kind().name()));
+        }
+        if (CurrentTransaction.isWriting()) {
+            throw new IllegalStateException(
+                    "call of %s is not allowed in the transaction %s, because the worker could wait for its locks; use onCommit().send"
+                            .formatted(encoder.kind().name(), CurrentTransaction.name()));
+        }
+    }
+
+    /** Most workers exist, so the stored key and the initial state are fetched only when the roster has no worker. */
+    private void deliver(Message message) {
+        WorkerKind<S> kind = encoder.kind();
+        rosters.reserve(message.heapBytes());
+        KeyCheck key = new KeyCheck(
+                false, null, clock.millis() - kind.settings().keepEnded().toMillis());
+        SendResult result = offer(message, null, key);
+        if (result == SendResult.NO_WORKER && message.key() != null) {
+            key = keys.check(message, key.keptSince());
+            result = key.isStored() ? offer(message, null, key) : result;
+        }
+        if (result == SendResult.NO_WORKER) {
+            NewWorker initial = encoder.initialWorker(message.name(), clock.millis());
+            if (initial == null) {
+                throw new NoSuchElementException(
+                        "There is no worker '%s' in %s; enlist it first, or let Receiver.initial return its state"
+                                .formatted(message.name(), kind.name()));
+            }
+            rosters.reserve(WorkerRoster.heapBytes(initial.name(), initial.state()));
+            result = offer(message, initial, key);
+        }
+        if (result == SendResult.FULL) {
+            throw new MailboxFullException("The mailbox of '%s' is full; dispatch.workers.%s.max-messages allows %d"
+                    .formatted(message.name(), kind.name(), kind.settings().maxMessages()));
+        }
+    }
+
+    private SendResult offer(Message message, @Nullable NewWorker initial, KeyCheck key) {
+        int limit = encoder.kind().settings().maxMessages();
+        MessageCommand send = new MessageCommand.Send(UUID.randomUUID(), message, initial, key, limit, clock.millis());
+        return SendResult.values()[rosters.change(message.name(), send)];
+    }
+}

@@ -1,0 +1,161 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.observation.CauseChain;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the states of workers between their turns, with optimistic concurrency. It reads a worker, computes the new state, and sends
+ * a compare-and-set. It retries after a conflict, and backs off while the worker takes a turn. Thread-safe.
+ */
+final class StateUpdater<S> {
+
+    /** An update or a call waits for the timeout of a turn, plus this time. */
+    static final Duration EXTRA_WAIT = Duration.ofSeconds(5);
+
+    private static final long MAX_BACKOFF_MILLIS = 200;
+
+    private static final int IMMEDIATE_RETRIES = 8;
+
+    private static final long YIELD_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final UpdateLocks locks = new UpdateLocks();
+    final UpdateCommands<S> commands;
+    private final WorkerKind<S> kind;
+    private final WorkerEncoder<S> encoder;
+    private final WorkerReader<S> reader;
+    private final WorkerEnlister<S> enlister;
+    private final RosterAccess rosters;
+    private final InstantSource clock;
+
+    StateUpdater(
+            WorkerEncoder<S> encoder,
+            WorkerReader<S> reader,
+            WorkerEnlister<S> enlister,
+            RosterAccess rosters,
+            InstantSource clock) {
+        this.encoder = encoder;
+        this.reader = reader;
+        this.enlister = enlister;
+        this.rosters = rosters;
+        this.clock = clock;
+        this.kind = encoder.kind();
+        this.commands = new UpdateCommands<>(kind, clock);
+    }
+
+    S update(String name, UnaryOperator<S> change) {
+
+        AtomicReference<S> after = new AtomicReference<>();
+        betweenTurns(name, worker -> {
+            if (worker == null) {
+                throw new NoSuchElementException("There is no worker '%s' in %s".formatted(name, kind.name()));
+            }
+            Decoded<S> before = kind.read(worker);
+            Deadline deadline =
+                    commands.deadline(worker, before::state); // first, as a change may modify a mutable state
+            S state = Objects.requireNonNull(
+                    change.apply(before.state()), "The update returned null instead of the new state");
+            after.set(state);
+            return replace(worker, deadline, state, encoder.encode(name, state, before));
+        });
+        return Objects.requireNonNull(after.get());
+    }
+
+    void put(String name, S state, byte[] json) {
+        betweenTurns(name, worker -> {
+            if (worker == null) {
+                return enlister.enlist(Map.of(name, state)) > 0
+                        ? WorkerRoster.UpdateResult.MADE
+                        : WorkerRoster.UpdateResult.OUTDATED;
+            }
+            return replace(worker, commands.deadline(worker), state, json);
+        });
+    }
+
+    /** Replaces a state by JSON from the console, unless the worker has changed since the snapshot. Does not retry. */
+    WorkerRoster.UpdateResult edit(WorkerSnapshot worker, byte[] json) {
+        Decoded<S> edited = kind.codec().readEdited(json, WorkerEntry.of(worker).state());
+        try {
+            var unused = kind.timing(edited.state());
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "The state has no schedule: " + CauseChain.of(e).message(), e);
+        }
+        return replace(worker, commands.deadline(worker), edited.state(), kind.write(edited.state(), edited));
+    }
+
+    /** Throws if a {@code put} from this thread would fail because both this thread and the worker are in a turn. */
+    void requireReplaceable(String name) {
+        WorkerSnapshot worker = CurrentTurn.isPresent() ? reader.snapshot(name) : null;
+        if (worker != null && WorkerEntry.of(worker).attempt() != null) {
+            throw busyInTurn(name);
+        }
+    }
+
+    private WorkerRoster.UpdateResult replace(WorkerSnapshot worker, Deadline before, S state, byte[] json) {
+        rosters.reserve(Math.max(0, json.length - WorkerEntry.of(worker).state().length));
+        WorkerCommand.UpdateWorker update = commands.forState(worker, before, state, json);
+        return WorkerRoster.UpdateResult.values()[rosters.change(worker.name(), update)];
+    }
+
+    private static IllegalStateException busyInTurn(String name) {
+        return new IllegalStateException(
+                "%s takes a turn, and cannot be updated from within a turn: the two could wait for each other"
+                        .formatted(name));
+    }
+
+    /** Reads a worker and tries a change, until the change is made. The worker is null if there is none. */
+    private void betweenTurns(String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change) {
+        long start = System.nanoTime();
+        for (long pause = 1; ; pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS)) {
+            WorkerRoster.UpdateResult result = locks.withLock(name, () -> attempt(name, change));
+            if (result == WorkerRoster.UpdateResult.MADE) {
+                return;
+            }
+            if (result == WorkerRoster.UpdateResult.BUSY && CurrentTurn.isPresent()) {
+                throw busyInTurn(name);
+            }
+            Duration waited = Duration.ofNanos(System.nanoTime() - start);
+            if (waited.compareTo(kind.settings().timeout().plus(EXTRA_WAIT)) > 0) {
+                throw new WorkersUnavailableException(
+                        "%s was busy for %d s, and is not updated".formatted(name, waited.toSeconds()), null);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+        }
+    }
+
+    /** Retries a conflict without backoff, because a conflict means that another change has completed. */
+    private WorkerRoster.UpdateResult attempt(
+            String name, Function<@Nullable WorkerSnapshot, WorkerRoster.UpdateResult> change) {
+        WorkerSnapshot worker = reader.snapshot(name);
+        if (worker != null && WorkerEntry.of(worker).holds().update() > clock.millis()) {
+            // Yield to a remote caller that has lost a conflict. It would always lose against local ones
+            LockSupport.parkNanos(YIELD_NANOS);
+            worker = reader.snapshot(name);
+        }
+        WorkerRoster.UpdateResult result = change.apply(worker);
+        for (int retries = 0; result == WorkerRoster.UpdateResult.OUTDATED && retries < IMMEDIATE_RETRIES; retries++) {
+            result = change.apply(reader.snapshot(name));
+        }
+        return result;
+    }
+}

@@ -1,0 +1,75 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.worker.WorkerMessage;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the names, states and messages that a caller passes, and encodes them. Each error message names the worker. */
+record WorkerEncoder<S>(WorkerKind<S> kind) {
+
+    /** Checks and normalizes the name of a new worker. */
+    String checkName(String name) {
+        Objects.requireNonNull(name, "The name of a worker is null");
+        return withNameInErrors(name, () -> new WorkerName(name).value());
+    }
+
+    /**
+     * Checks and encodes a new worker.
+     *
+     * @param position the worker's position in its batch, from 0 to 1, by which periodic turns are spread
+     */
+    NewWorker newWorker(String givenName, S state, long now, double position, @Nullable String trace) {
+        String name = checkName(givenName);
+        requireState(name, state);
+        return withNameInErrors(
+                name,
+                () -> new NewWorker(name, kind.write(state), kind.timing(state).afterEnlistment(now, position), trace));
+    }
+
+    Message newMessage(String givenName, WorkerMessage<S> message, long now, Message.@Nullable Caller caller) {
+        String name = checkName(givenName);
+        return withNameInErrors(name, () -> kind.newMessage(name, message, now, caller));
+    }
+
+    /** Null if a message creates no worker of this name. */
+    @Nullable
+    NewWorker initialWorker(String name, long now) {
+        return withNameInErrors(name, () -> Optional.ofNullable(kind.initialWorker(name, now)))
+                .orElse(null);
+    }
+
+    byte[] encode(String name, S state) {
+        requireState(name, state);
+        return withNameInErrors(name, () -> kind.write(state));
+    }
+
+    /** Encodes a changed state, and keeps the fields of {@code before} that this version does not know. */
+    byte[] encode(String name, S state, Decoded<S> before) {
+        return withNameInErrors(name, () -> kind.write(state, before));
+    }
+
+    private void requireState(String name, S state) {
+        Objects.requireNonNull(state, () -> "The state of " + name + " is null");
+    }
+
+    /** Adds the name of the worker to the message of a failed check. */
+    private <T> T withNameInErrors(String name, Supplier<T> check) {
+        try {
+            return check.get();
+        } catch (IllegalArgumentException e) {
+            String shown =
+                    name.length() > WorkerName.MAX_LENGTH ? name.substring(0, WorkerName.MAX_LENGTH) + "…" : name;
+            throw new IllegalArgumentException(
+                    "'%s' (%s): %s"
+                            .formatted(shown.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?"), kind.name(), e.getMessage()),
+                    e);
+        }
+    }
+}

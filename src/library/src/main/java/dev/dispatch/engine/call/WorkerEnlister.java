@@ -1,0 +1,121 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.InsufficientMemoryException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+
+/** Enlists new workers of one kind. It reserves their memory, and sends a large batch in chunks. Thread-safe. */
+final class WorkerEnlister<S> {
+
+    /** The size of a chunk, which holds some 20,000 small workers. A larger chunk would delay due turns. */
+    private static final int CHUNK_BYTES = 5_000_000;
+
+    private final WorkerEncoder<S> encoder;
+    private final RosterAccess rosters;
+    private final InstantSource clock;
+
+    WorkerEnlister(WorkerEncoder<S> encoder, RosterAccess rosters, InstantSource clock) {
+        this.encoder = encoder;
+        this.rosters = rosters;
+        this.clock = clock;
+    }
+
+    /**
+     * Enlists the workers whose names are free, and returns their number. It checks all workers before it enlists any.
+     * To bound its memory, it keeps only the first chunk encoded after that check, and encodes the other workers
+     * again.
+     */
+    long enlist(Map<String, S> states) {
+        long now = clock.millis();
+        String trace = encoder.kind().trace();
+        List<Map.Entry<String, S>> entries = new ArrayList<>(states.entrySet());
+        IntFunction<NewWorker> encode = index -> encoder.newWorker(
+                entries.get(index).getKey(),
+                entries.get(index).getValue(),
+                now,
+                (double) index / entries.size(),
+                trace);
+        List<NewWorker> firstChunk = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        long bytes = 0;
+        for (int index = 0; index < entries.size(); index++) {
+            NewWorker worker = encode.apply(index);
+            names.add(worker.name());
+            bytes += bytes(worker);
+            if (bytes <= CHUNK_BYTES) {
+                firstChunk.add(worker);
+            }
+        }
+        reserve(names, bytes);
+
+        long enlisted = 0;
+        List<NewWorker> chunk = new ArrayList<>();
+        long chunkBytes = 0;
+        for (int index = 0; index < entries.size(); index++) {
+            NewWorker worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
+            chunk.add(worker);
+            chunkBytes += bytes(worker);
+            if (chunkBytes >= CHUNK_BYTES || index == entries.size() - 1) {
+                enlisted += send(chunk);
+                chunk.clear();
+                chunkBytes = 0;
+            }
+        }
+        return enlisted;
+    }
+
+    /** Enlists one worker, and returns whether its name was free. */
+    boolean enlist(String name, S state) {
+        long now = clock.millis();
+        NewWorker worker = encoder.newWorker(name, state, now, 0, encoder.kind().trace());
+        reserve(worker);
+        return rosters.change(worker.name(), command(List.of(worker))) > 0;
+    }
+
+    private static long bytes(NewWorker worker) {
+        return WorkerRoster.heapBytes(worker.name(), worker.state());
+    }
+
+    void reserve(NewWorker worker) {
+        reserve(List.of(worker.name()), bytes(worker));
+    }
+
+    /**
+     * If the memory does not suffice, only new names count, because an application may enlist all its workers at each
+     * start.
+     */
+    private void reserve(List<String> names, long bytes) {
+        try {
+            rosters.reserve(bytes);
+        } catch (InsufficientMemoryException e) {
+            long newNames = (long) names.size()
+                    - rosters.count(WorkerSelection.named(names)).workers();
+            rosters.reserve(bytes / names.size() * newNames);
+        }
+    }
+
+    private int send(List<NewWorker> workers) {
+        Map<Integer, RosterCommand<Integer>> commands = new HashMap<>();
+        workers.stream()
+                .collect(Collectors.groupingBy(worker -> rosters.key(worker.name())))
+                .forEach((key, part) -> commands.put(key, command(part)));
+        return rosters.sum(commands);
+    }
+
+    private RosterCommand<Integer> command(List<NewWorker> workers) {
+        return new WorkerCommand.EnlistWorkers(UUID.randomUUID(), NewWorkers.of(workers), clock.millis());
+    }
+}

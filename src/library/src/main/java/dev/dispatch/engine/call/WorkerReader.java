@@ -1,0 +1,84 @@
+package dev.dispatch.engine.call;
+
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.UnreadableStateException;
+import dev.dispatch.worker.Workers;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the workers of one kind, and decodes their states. Thread-safe. */
+final class WorkerReader<S> {
+
+    private static final int LOGGED_UNREADABLE = 10;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final WorkerKind<S> kind;
+    private final RosterAccess rosters;
+
+    WorkerReader(WorkerKind<S> kind, RosterAccess rosters) {
+        this.kind = kind;
+        this.rosters = rosters;
+    }
+
+    Optional<Status<S>> find(String name) {
+        return Optional.ofNullable(snapshot(name)).map(rosters::locate).map(this::status);
+    }
+
+    /** Returns the worker with its encoded state, or null if there is none. */
+    @Nullable
+    WorkerSnapshot snapshot(String name) {
+        return rosters.lookUp(WorkerName.withSpaces(name)).worker();
+    }
+
+    Stream<Status<S>> stream() {
+        AtomicLong unreadable = new AtomicLong();
+        return rosters.keys().stream()
+                .flatMap(rosters::pages)
+                .flatMap(List::stream)
+                .map(rosters::locate)
+                .flatMap(worker -> {
+                    try {
+                        return Stream.of(status(worker));
+                    } catch (UnreadableStateException e) {
+                        logSkipped(e, unreadable.incrementAndGet());
+                        return Stream.empty();
+                    }
+                });
+    }
+
+    private Status<S> status(LocatedWorker located) {
+        WorkerSnapshot worker = located.worker();
+        WorkerEntry entry = WorkerEntry.of(worker);
+        return new Status<>(
+                worker.name(),
+                kind.read(worker).state(),
+                located.instance(),
+                worker.nextTurnAt() == Roster.NEVER ? null : Instant.ofEpochMilli(worker.nextTurnAt()),
+                entry.paused(),
+                entry.failure() == null || !entry.isFailing()
+                        ? null
+                        : entry.failure().message());
+    }
+
+    private void logSkipped(UnreadableStateException failure, long count) {
+        if (count <= LOGGED_UNREADABLE) {
+            log.warn("A stream skips {}; Workers.put replaces the state", failure.getMessage());
+        } else if (count == LOGGED_UNREADABLE + 1) {
+            log.warn("A stream skips more workers of {} whose states cannot be read; they are not logged", kind.name());
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package dev.dispatch.engine.call;
+
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.turn.TurnObserver;
+import dev.dispatch.engine.turn.TurnRollbackInterceptor;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.engine.turn.observation.MicrometerTracePropagator;
+import dev.dispatch.engine.turn.observation.TracePropagator;
+import dev.dispatch.engine.turn.recurring.Job;
+import dev.dispatch.engine.turn.recurring.JobRegistry;
+import dev.dispatch.engine.turn.recurring.RecurringMethod;
+import dev.dispatch.grid.settings.InvalidSettingsException;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.settings.TestEnvironment;
+import dev.dispatch.worker.Recurring;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.Workers;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.aot.BeanRegistrationAotProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Adds a {@link Workers} bean for each {@link Worker} bean, and one for all {@link Recurring} methods.
+ *
+ * @param type the type by which the beans can be injected
+ * @param checkKinds gets the names of all kinds before any bean is created
+ */
+public record WorkersRegistrar(
+        Class<?> type, Consumer<List<String>> checkKinds, Function<WorkerKind<?>, Workers<?>> factory)
+        implements BeanDefinitionRegistryPostProcessor {
+    private static final String JOB_KIND = "dispatch.recurring-kind";
+
+    @Override
+    public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+        ConfigurableListableBeanFactory beans = (ConfigurableListableBeanFactory) registry;
+        List<WorkerBean> workers = WorkerBean.findAll(beans);
+        List<RecurringMethod> jobs = RecurringMethod.findAll(beans);
+        List<String> kinds = new ArrayList<>();
+        for (WorkerBean bean : workers) {
+            kinds.add(bean.kind());
+            registerWorkers(registry, bean.kind(), bean.state(), true, () -> kind(beans, bean));
+        }
+        if (!jobs.isEmpty()) {
+            String kind = jobKind(beans, kinds);
+            kinds.add(kind);
+            register(
+                    registry,
+                    "dispatchJobRegistry",
+                    new RootBeanDefinition(JobRegistry.class, () -> new JobRegistry(jobs, beans)));
+            // Beside other kinds, the jobs need their qualifier, so that Workers<?> stays unambiguous
+            registerWorkers(
+                    registry,
+                    kind,
+                    ResolvableType.forClass(Job.class),
+                    workers.isEmpty(),
+                    () -> beans.getBean(JobRegistry.class).toKind(kind, observer(beans, kind), InstantSource.system()));
+        }
+        checkKinds.accept(kinds);
+        TurnRollbackInterceptor.register(registry, methodsWithTurnByBean(jobs));
+        if (!registry.containsBeanDefinition(DeclaredTypeCheck.BEAN)) { // a test slice has no auto-configuration
+            register(
+                    registry,
+                    DeclaredTypeCheck.BEAN,
+                    new RootBeanDefinition(DeclaredTypeCheck.class, () -> new DeclaredTypeCheck(beans)));
+        }
+    }
+
+    private static Map<String, List<String>> methodsWithTurnByBean(List<RecurringMethod> jobs) {
+        return jobs.stream()
+                .filter(job -> job.method().getParameterCount() > 0)
+                .collect(groupingBy(
+                        RecurringMethod::bean, mapping(job -> job.method().getName(), toList())));
+    }
+
+    private void registerWorkers(
+            BeanDefinitionRegistry registry,
+            String name,
+            ResolvableType state,
+            boolean isDefaultCandidate,
+            Supplier<WorkerKind<?>> kind) {
+        RootBeanDefinition workers = new RootBeanDefinition();
+        workers.setTargetType(ResolvableType.forClassWithGenerics(type, state));
+        workers.setInstanceSupplier(() -> factory.apply(kind.get()));
+        workers.setDefaultCandidate(isDefaultCandidate);
+        workers.addQualifier(new AutowireCandidateQualifier(Qualifier.class, name));
+        String bean = name + "Workers";
+        register(registry, registry.isBeanNameInUse(bean) ? "dispatch." + bean : bean, workers);
+    }
+
+    private static void register(BeanDefinitionRegistry registry, String name, RootBeanDefinition definition) {
+        definition.setLazyInit(false); // the engine must know all kinds when it starts
+        // Ahead-of-time processing cannot generate code for a supplier; this registrar runs again at the start
+        definition.setAttribute(BeanRegistrationAotProcessor.IGNORE_REGISTRATION_ATTRIBUTE, true);
+        registry.registerBeanDefinition(name, definition);
+    }
+
+    private static String jobKind(BeanFactory beans, List<String> otherKinds) {
+        String kind = beans.getBean(ConfigurableEnvironment.class).getProperty(JOB_KIND, "recurring");
+        if (!WorkerBean.isValidKind(kind)) {
+            throw new InvalidSettingsException(JOB_KIND, kind, WorkerBean.KIND_RULE);
+        }
+        if (otherKinds.contains(kind)) {
+            throw new StartRefusedException(
+                    "A Worker bean and the @Recurring methods both have the kind '%s'; set %s to another name"
+                            .formatted(kind, JOB_KIND));
+        }
+        return kind;
+    }
+
+    @SuppressWarnings("unchecked") // the bean has declared its type
+    private static <S> WorkerKind<S> kind(BeanFactory beans, WorkerBean bean) {
+        String kind = bean.kind();
+        JsonMapper mapper = beans.getBeanProvider(JsonMapper.class)
+                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build());
+        return new WorkerKind<S>(
+                        kind,
+                        SingletonSupplier.of(() -> (Worker<S>) beans.getBean(bean.name(), Worker.class)),
+                        new StateCodec<>(mapper, WorkerBean.typeArgument(mapper, bean.type(), Worker.class, 0)),
+                        WorkerSettings.of(
+                                new TestEnvironment(beans.getBean(ConfigurableEnvironment.class))
+                                        .settingsOf(kind, Map.of()),
+                                kind),
+                        observer(beans, kind))
+                .withMessages(ReceiverTypes.messagesOf(mapper, bean.type(), kind));
+    }
+
+    /** Spring itself depends on the API of observations, but not on that of traces. */
+    private static TurnObserver observer(BeanFactory beans, String kind) {
+        boolean hasTracing =
+                ClassUtils.isPresent("io.micrometer.tracing.Tracer", WorkersRegistrar.class.getClassLoader());
+        return new TurnObserver(
+                kind,
+                SingletonSupplier.of(() ->
+                        beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP)),
+                hasTracing ? new MicrometerTracePropagator(beans) : TracePropagator.NONE);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.dispatch.engine.call.testkit;
+
+import dev.dispatch.engine.call.FollowUpDelivery;
+import dev.dispatch.engine.call.KeyChecker;
+import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.turn.CurrentTurn;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/** The clock of a test, which moves only when the test says so. Runs the turns of its rosters in the calling thread. */
+public final class ManualClock {
+    private final List<ManualRoster<?>> rosters = new CopyOnWriteArrayList<>();
+    private final FollowUpDelivery followUps = new FollowUpDelivery(this::findKind, this::now);
+    private volatile long now;
+
+    public ManualClock(Instant start) {
+        this.now = Timing.ceilMillis(start); // as deadlines are, which a test may count from the start
+    }
+
+    void add(ManualRoster<?> roster) {
+        rosters.add(roster);
+    }
+
+    /** Names a kind that has no bean. */
+    String nextKindName() {
+        return rosters.isEmpty() ? "test" : "test-" + (rosters.size() + 1);
+    }
+
+    private FollowUpDelivery.@Nullable Kind findKind(String name) {
+        return rosters.stream()
+                .filter(roster -> roster.kind().name().equals(name))
+                .findAny()
+                .map(roster -> new FollowUpDelivery.Kind(roster.kind(), roster, KeyChecker.WITHOUT_STORE))
+                .orElse(null);
+    }
+
+    /** Fails the test if the calling thread takes a turn on another clock, whose follow-ups cannot reach the kinds of this one. */
+    public void requireOwnTurn() {
+        if (CurrentTurn.isPresent() && rosters.stream().noneMatch(ManualRoster::isTakingTurns)) {
+            throw new AssertionError(
+                    "afterTurn needs both kinds on one clock; pass one TestWorkers to the constructor of the other");
+        }
+    }
+
+    /** A view of this clock in UTC. */
+    public Clock asClock() {
+        InstantSource source = this::now;
+        return source.withZone(ZoneOffset.UTC);
+    }
+
+    public Instant now() {
+        return Instant.ofEpochMilli(now);
+    }
+
+    /** Advances the clock, and runs each due turn at its deadline. */
+    public void pass(Duration time) {
+        long end = Timing.ceilMillis(now().plus(time));
+        deliverFollowUps(); // the test may have made room in a mailbox
+        for (long next = nextDueAt(); next <= end; next = nextDueAt()) {
+            now = Math.max(now().toEpochMilli(), next);
+            rosters.forEach(ManualRoster::takeDueTurns);
+            deliverFollowUps();
+        }
+        now = end;
+    }
+
+    private void deliverFollowUps() {
+        for (ManualRoster<?> roster : rosters) {
+            FollowUpDelivery.Progress progress;
+            do {
+                progress = followUps.deliver(new RosterId(roster.kind().name(), ManualRoster.KEY));
+            } while (progress == FollowUpDelivery.Progress.ADVANCED);
+        }
+    }
+
+    private long nextDueAt() {
+        return rosters.stream().mapToLong(ManualRoster::nextDueAt).min().orElse(Roster.NEVER);
+    }
+
+    /** Returns an action that resets the time and all workers to their present state. */
+    public Runnable savepoint() {
+        long then = now;
+        List<Runnable> savepoints =
+                rosters.stream().map(ManualRoster::savepoint).toList();
+        return () -> {
+            now = then;
+            savepoints.forEach(Runnable::run);
+        };
+    }
+}

@@ -1,0 +1,203 @@
+package dev.dispatch.engine.call.testkit;
+
+import dev.dispatch.engine.call.ReceiverTypes;
+import dev.dispatch.engine.call.ReplySource;
+import dev.dispatch.engine.call.WorkerEventPublisher;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.TurnResults;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.turn.InlineTurn;
+import dev.dispatch.engine.turn.NewsListener;
+import dev.dispatch.engine.turn.RetryBackoff;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.DeadLetterEvent;
+import dev.dispatch.worker.Worker;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.ResolvableType;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The single roster of a kind in a test, whose turns a {@link ManualClock} runs. */
+public final class ManualRoster<S> implements RosterAccess, ReplySource {
+    static final int KEY = 0;
+
+    private static final UUID PROCESS = RetryBackoff.UNIT_TEST;
+
+    private final WorkerKind<S> kind;
+    private final ManualClock clock;
+    private final NewsListener listener;
+    private final Set<Long> withdrawn = new HashSet<>();
+    private WorkerRoster roster = new WorkerRoster();
+    private long nextToken = 1;
+    private boolean needsExchange;
+    private boolean isTakingTurns;
+
+    /** A turn may pause or terminate a worker that is due at the same time. */
+    private final Exchange.Watcher watcher = new Exchange.Watcher() {
+        @Override
+        public void withdrawn(long token) {
+            withdrawn.add(token);
+        }
+
+        @Override
+        public void dueAt(long time) {}
+
+        @Override
+        public void needsExchange() {
+            needsExchange = true;
+        }
+
+        @Override
+        public void replaced() {}
+    };
+
+    ManualRoster(WorkerKind<S> kind, ManualClock clock, NewsListener listener) {
+        this.kind = kind;
+        this.clock = clock;
+        this.listener = listener;
+        clock.add(this);
+    }
+
+    /** With default settings, and without application events. */
+    public static <S> ManualRoster<S> of(Worker<S> worker, Class<S> state, ManualClock clock, JsonMapper mapper) {
+        String name = clock.nextKindName();
+        WorkerSettings defaults = WorkerSettings.of(new Binder(List.of()), name);
+        StateCodec<S> codec = new StateCodec<>(mapper, mapper.constructType(state));
+        WorkerKind<S> kind = new WorkerKind<>(name, () -> worker, codec, defaults)
+                .withMessages(ReceiverTypes.messagesOf(
+                        mapper,
+                        ResolvableType.forInstance(worker),
+                        worker.getClass().getName()));
+        return new ManualRoster<>(kind, clock, (any, key, news) -> {});
+    }
+
+    public WorkerKind<S> kind() {
+        return kind;
+    }
+
+    public ManualClock clock() {
+        return clock;
+    }
+
+    public List<DeadLetterEvent> deadLetters() {
+        return roster.mailOperations()
+                .deadLetters()
+                .map(letter -> WorkerEventPublisher.eventOf(kind.name(), letter))
+                .toList();
+    }
+
+    long nextDueAt() {
+        return needsExchange ? clock.now().toEpochMilli() : roster.nextDueAt();
+    }
+
+    boolean isTakingTurns() {
+        return isTakingTurns;
+    }
+
+    void takeDueTurns() {
+        Exchange.Answer begun = exchange(Integer.MAX_VALUE, List.of());
+        isTakingTurns = true;
+        List<InlineTurn> turns = InlineTurn.runAll(kind, begun.due(), withdrawn, clock::now);
+        isTakingTurns = false;
+        withdrawn.clear();
+        Exchange.Answer ended =
+                exchange(0, turns.stream().map(InlineTurn::result).toList());
+        // Only now, because a listener may call a worker that was running
+        listener.on(kind.name(), KEY, begun.news());
+        listener.on(kind.name(), KEY, ended.news());
+        turns.forEach(ManualRoster::rethrowFailedAssertion);
+    }
+
+    private static void rethrowFailedAssertion(InlineTurn turn) {
+        for (Throwable cause : turn.thrown()) {
+            if (cause instanceof AssertionError failed) {
+                throw failed;
+            }
+        }
+    }
+
+    Runnable savepoint() {
+        WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
+        return () -> roster = copy;
+    }
+
+    private Exchange.Answer exchange(int limit, List<TurnResult> results) {
+        Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, limit, true, false, false, false);
+        Exchange.Answer answer = roster.exchange(
+                new Exchange(
+                        new Placement(PROCESS, "", clock.now()),
+                        PROCESS,
+                        "",
+                        request,
+                        nextToken,
+                        TurnResults.of(results),
+                        new long[0],
+                        0),
+                watcher);
+        needsExchange = false;
+        nextToken += answer.due().size() + 1;
+        return answer;
+    }
+
+    @Override
+    public Reply await(Function<Message.Caller, Message> send, Duration timeout) {
+        Message message = send.apply(new Message.Caller(PROCESS, 0));
+        clock.pass(Duration.ZERO);
+        Reply reply = roster.messages().findReply(message.id());
+        if (reply == null) {
+            throw ReplySource.noReply(
+                    message,
+                    "the worker is paused or retries an earlier message, and the time of the test stands still",
+                    null);
+        }
+        roster.messages().claim(message.id(), reply.token());
+        return reply;
+    }
+
+    @Override
+    public Set<Integer> keys() {
+        return Set.of(KEY);
+    }
+
+    @Override
+    public int key(String name) {
+        return KEY;
+    }
+
+    @Override
+    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        if (!roster.isServedBy(PROCESS)) {
+            exchange(0, List.of()); // a roster collects news only for a watcher
+        }
+        return commands.values().stream()
+                .mapToInt(command -> command.run(roster))
+                .sum();
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        return Map.of(KEY, query.run(roster));
+    }
+
+    @Override
+    public LocatedWorker locate(WorkerSnapshot worker) {
+        return new LocatedWorker(worker, PROCESS, "Test");
+    }
+}

@@ -1,0 +1,63 @@
+package dev.dispatch.engine.cluster;
+
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.roster.RosterId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * Asks all rosters for their sizes, and finds the instances that hold them. Never blocks.
+ *
+ * @param kinds is read at each measurement
+ * @param inTurns see {@link HeapUsage.Heap#inTurns}; only that of this instance is known
+ */
+public record HeapSurvey(Instances instances, Map<String, KindRosterClient> kinds, int replicas, LongSupplier inTurns) {
+    public CompletableFuture<HeapUsage> measure() {
+        long pending = inTurns.getAsLong(); // first, because these changes are on their way into the rosters
+        Map<RosterId, RosterBytes> rosters = new ConcurrentHashMap<>();
+        List<CompletableFuture<?>> answers = new ArrayList<>();
+        kinds.forEach((kind, client) -> answers.add(client.rosters()
+                .submit(client.keys(), new SaveCommand.MeasureHeap())
+                .thenAcceptAsync(
+                        sizes -> sizes.forEach((key, bytes) -> rosters.put(new RosterId(kind, key), bytes)),
+                        Runnable::run)
+                .toCompletableFuture()));
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .orTimeout(RosterClient.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .thenApply(all -> new HeapUsage(rosters, heaps(pending), replicas));
+    }
+
+    private List<HeapUsage.Heap> heaps(long pending) {
+        KindRosters any = kinds.values().iterator().next().rosters(); // all kinds share the same partitions
+        Map<UUID, Set<Integer>> keys = new HashMap<>();
+        for (int key : any.all()) {
+            any.holders(key, replicas)
+                    .forEach(id ->
+                            keys.computeIfAbsent(id, first -> new HashSet<>()).add(key));
+        }
+        List<HeapUsage.Heap> heaps = new ArrayList<>();
+        keys.forEach((id, held) -> heaps.add(new HeapUsage.Heap(
+                instances.nameOf(id).orElse("unknown"),
+                instances
+                        .find(id)
+                        .map(Instance::maxHeap)
+                        .filter(max -> max > 0)
+                        .orElse(Runtime.getRuntime().maxMemory()),
+                held,
+                id.equals(instances.self().id()) ? pending : 0)));
+        return heaps;
+    }
+}

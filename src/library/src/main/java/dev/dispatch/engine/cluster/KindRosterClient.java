@@ -1,0 +1,92 @@
+package dev.dispatch.engine.cluster;
+
+import dev.dispatch.engine.cluster.protocol.FindHeapShortage;
+import dev.dispatch.engine.cluster.protocol.MemoryCall;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.registry.RequestRetrier;
+import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The client for the rosters of an application's kind. With a store, changes go through a {@link DurableCallClient} instead. Thread-safe. */
+public final class KindRosterClient extends RosterClient {
+    public KindRosterClient(
+            KindRosters rosters,
+            Instances instances,
+            DispatchProperties properties,
+            LongSupplier nanoTime,
+            LongConsumer parkNanos) {
+        super(rosters, instances, properties, nanoTime, parkNanos);
+    }
+
+    @Override
+    public KindRosters rosters() {
+        return (KindRosters) super.rosters();
+    }
+
+    @Override
+    public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+        return this.<Integer>deliver(commands, MemoryCall::new, nanoTime().getAsLong(), gate().admitChange())
+                .values()
+                .stream()
+                .mapToInt(Integer::intValue)
+                .sum();
+    }
+
+    @Override
+    public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+        long start = nanoTime().getAsLong();
+        long since = awaitPermit(start, Gate.REFUSED).since();
+        return query(start, keys, since == 0 ? query : new WorkerCommand.IfCompared<>(since, query));
+    }
+
+    /** Throws if waiting is useless, because a missing roster does not fit into the heaps. */
+    @Override
+    protected boolean isComplete(long start, Set<Integer> keys, Set<Integer> answered) {
+        if (super.isComplete(start, keys, answered)) {
+            return true;
+        }
+        int missing =
+                keys.stream().filter(key -> !answered.contains(key)).findAny().orElseThrow();
+        String shortage = retrier.<@Nullable String>await(
+                start, () -> rosters().submit(missing, new FindHeapShortage()), any -> true);
+        if (shortage != null) {
+            throw new WorkersUnavailableException(shortage, null);
+        }
+        return false;
+    }
+
+    /**
+     * Waits until the gate has decided, and returns the granted permit. Otherwise throws an exception whose message
+     * ends with {@code effect}.
+     */
+    Permit awaitPermit(long start, String effect) {
+        while (true) {
+            Permit permit = gate().permit();
+            boolean isLate = nanoTime().getAsLong() - start > TIMEOUT.toNanos()
+                    || Thread.currentThread().isInterrupted();
+            if (permit.isGranted() && (isLate || !gate().awaitsOwnPromotion())) {
+                return permit;
+            }
+            if (permit.isDenied() || isLate) {
+                throw new WorkersUnavailableException(permit.reason() + "; " + effect, null);
+            }
+            parkNanos().accept(RETRY_DELAY.toNanos());
+        }
+    }
+
+    /** See {@link RequestRetrier#requireRetriable}. */
+    void requireRetriable(Exception failure) {
+        retrier.requireRetriable(failure);
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * Reaches the rosters of an application from any instance. Begin with {@link KindRosterClient}.
+ *
+ * <p>With a store, {@link DurableCallClient} repeats a command until it is saved. {@link HeapBudget} decides what fits into the heaps.
+ * The commands are in {@code protocol}.
+ */
+@NullMarked
+package dev.dispatch.engine.cluster;
+
+import org.jspecify.annotations.NullMarked;

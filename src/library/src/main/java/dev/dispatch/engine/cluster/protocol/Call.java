@@ -1,0 +1,189 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceAware;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.transport.BackupPolicy;
+import dev.dispatch.grid.member.transport.Deferrable;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import java.util.Map.Entry;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** One copy of a caller's command for a stored roster. The owner decides whether it runs, and the backups replay only what has run. */
+public final class Call
+        implements EntryProcessor<Integer, Roster, Call.Reply>, HazelcastInstanceAware, Deferrable, BackupPolicy {
+
+    private static final long serialVersionUID = 1;
+
+    /**
+     * What the caller sends. A roster forgets the ids of commands when it is loaded again, and also after some time. It could not deduplicate a
+     * copy that arrives after that, so it refuses a copy with another load or an expired deadline.
+     *
+     * @param load the {@linkplain SaveLog#loadId load} that the roster must come from
+     * @param deadline in the time of the cluster
+     * @param since see {@link Permit#since}
+     * @param caller the process that gets an {@link Acknowledgment} with the {@code ticket}
+     */
+    public record Request(
+            String kind,
+            RosterCommand<Integer> command,
+            Acknowledge acknowledge,
+            long load,
+            long deadline,
+            long since,
+            UUID caller,
+            long ticket) {}
+
+    /** What the owner has done with a copy. */
+    public enum Status {
+        /** Has not run: the owner may not act, or has yet to load or compare the roster. */
+        NOT_READY,
+        /** Has not run: the roster comes from another load. */
+        OTHER_LOAD,
+        /** Has not run: the deadline has passed, the roster does not fit into the heap, or the store is away and the caller insists on it. */
+        REFUSED,
+        /** Has run, and needs no save. */
+        REPLICATED,
+        /** Has run, and an acknowledgment follows the save. */
+        SAVING,
+        /** Has run, but the store is away. */
+        NOT_DURABLE
+    }
+
+    /**
+     * What the owner answers.
+     *
+     * @param answer of the command, if it has run
+     * @param load of the roster, if that is not the expected one
+     * @param reason of a refusal; else empty
+     */
+    public record Reply(Status status, int answer, long load, String reason) {}
+
+    private final transient Request request;
+    private transient volatile @Nullable Committer committer;
+    private transient volatile @Nullable OwnerClocks clocks;
+    private transient volatile @Nullable RosterCommand<Integer> backupCommand;
+    private transient volatile boolean awaitsSave;
+    private transient volatile boolean isDeferred;
+
+    public Call(Request request) {
+        this.request = request;
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    @Override
+    public void setHazelcastInstance(HazelcastInstance member) {
+        committer = Committer.of(member);
+        clocks = OwnerClocks.of(member);
+        isDeferred = false; // Hazelcast retries the same object if its roster has migrated meanwhile
+    }
+
+    /** A call that waits for a save runs together with the checkpoint of that save. */
+    @Override
+    public boolean canWait() {
+        Committer owner = committer;
+        return owner != null
+                && request.acknowledge() != Acknowledge.MEMORY
+                && request.command().awaitsStore()
+                && request.load() != 0
+                && owner.outage() == null
+                && owner.instances().gate().permit().isGranted();
+    }
+
+    @Override
+    public void requestSuccessor(int roster) {
+        isDeferred = true;
+        Objects.requireNonNull(committer).requestSave(request.kind(), roster);
+    }
+
+    @Override
+    public Reply process(Entry<Integer, @Nullable Roster> entry) {
+        Committer owner = committer;
+        String shortage = owner != null && entry.getValue() == null ? owner.heapShortage() : null;
+        if (shortage != null) {
+            return new Reply(Status.REFUSED, 0, 0, shortage);
+        }
+        if (owner == null
+                || !(entry.getValue() instanceof WorkerRoster roster)
+                || !isReady(roster, owner.instances().gate().permit())
+                || mayMissLastSave(owner.instances())) {
+            return new Reply(Status.NOT_READY, 0, 0, "");
+        }
+        if (roster.saveLog().loadId() != request.load()) {
+            return new Reply(Status.OTHER_LOAD, 0, roster.saveLog().loadId(), "");
+        }
+        WorkerCommand.Timed command = Objects.requireNonNull(clocks).stamp(request.command());
+        if (command.clusterTime() > request.deadline()) {
+            return new Reply(Status.REFUSED, 0, 0, "The call has arrived too late");
+        }
+        if (request.acknowledge() == Acknowledge.MEMORY) {
+            return ran(Status.REPLICATED, execute(command, roster));
+        }
+        String outage = owner.outage();
+        if (outage != null) {
+            return request.acknowledge() == Acknowledge.STORED
+                    ? new Reply(Status.REFUSED, 0, 0, outage)
+                    : ran(Status.NOT_DURABLE, execute(command, roster));
+        }
+        if (!request.command().awaitsStore()) {
+            return ran(Status.REPLICATED, execute(command, roster));
+        }
+        int answer = execute(new WorkerCommand.Awaited(command), roster);
+        if (request.command().isConflict(answer)) {
+            return ran(Status.REPLICATED, answer);
+        }
+        roster.saveLog().addWaitingCaller(request.caller(), request.ticket(), request.command()::affectedNames);
+        if (!isDeferred) {
+            owner.requestSave(request.kind(), entry.getKey());
+        }
+        awaitsSave = true;
+        return ran(Status.SAVING, answer);
+    }
+
+    /** The roster must have been compared since the last loss of an instance. The caller may know of that loss before the owner does. */
+    private boolean isReady(WorkerRoster roster, Permit permit) {
+        return permit.isGranted() && roster.isComparedIn(Math.max(permit.since(), request.since()));
+    }
+
+    /** Any other caller takes over the rosters of a leaving owner, or covers them with its own last save. */
+    private boolean mayMissLastSave(Instances instances) {
+        return instances.self().state() == Instance.State.LEAVING && instances.isCallerOnly(request.caller());
+    }
+
+    private int execute(RosterCommand<Integer> command, WorkerRoster roster) {
+        Integer answer = command.run(roster);
+        backupCommand = command.forBackups(answer);
+        return answer;
+    }
+
+    private static Reply ran(Status status, int answer) {
+        return new Reply(status, answer, 0, "");
+    }
+
+    /** Hazelcast asks after {@link #process}. */
+    @Override
+    @SuppressWarnings("unchecked") // nobody reads the answer of a backup
+    public @Nullable EntryProcessor<Integer, Roster, Reply> getBackupProcessor() {
+        return (EntryProcessor<Integer, Roster, Reply>) (Object) backupCommand;
+    }
+
+    /**
+     * A call that waits for a save does not wait for the backups too, because the store keeps the change. If a backup misses the change and later
+     * becomes the owner, its mark differs from the stored mark, so the roster is loaded again.
+     */
+    @Override
+    public boolean awaitsBackups() {
+        return !awaitsSave;
+    }
+}

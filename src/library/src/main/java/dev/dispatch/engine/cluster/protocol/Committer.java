@@ -1,0 +1,36 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.cluster.Instances;
+import org.jspecify.annotations.Nullable;
+
+/** The loop that saves the rosters of this instance, as calls and turns see it. No method blocks, and any thread may call them. */
+public interface Committer {
+
+    /** The key of the committer in the user context of its member. */
+    String KEY = "dispatch.committer";
+
+    Instances instances();
+
+    /** Says why the store is away, and what that means for calls; null while it answers. */
+    @Nullable
+    String outage();
+
+    /** Says that rosters of this instance wait in the store until the heaps have room; null if none does. */
+    @Nullable
+    String heapShortage();
+
+    /** The number of the last mark that this instance has saved for a roster; 0 before the first. */
+    long savedNumber(String kind, int roster);
+
+    /** Adds a roster to the next commit, and wakes the loop. */
+    void requestSave(String kind, int roster);
+
+    /** Asks the loop to apply the rows of the outbox. Returns false if that was needless, because the loop is polling for them anyway. */
+    boolean requestRelay();
+
+    /** Null while the member has none. */
+    static @Nullable Committer of(HazelcastInstance member) {
+        return (Committer) member.getUserContext().get(KEY);
+    }
+}

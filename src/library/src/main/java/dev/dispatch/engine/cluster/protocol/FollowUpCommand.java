@@ -1,0 +1,189 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import dev.dispatch.engine.model.FollowUp;
+import dev.dispatch.engine.model.FollowUpQueue;
+import dev.dispatch.engine.model.FollowUpReceipts;
+import dev.dispatch.engine.model.MessageHandler;
+import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.OutboxRow.Operation;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSelection;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The commands and the query that carry {@linkplain FollowUp follow-ups} to their targets without a store, in the order of their use. */
+public interface FollowUpCommand extends WorkerCommand<Integer> {
+
+    /**
+     * The next follow-ups for one target. Only the first can be a put, because a put must read its worker first. Only the last can terminate the target.
+     *
+     * @param endsTarget whether one of these follow-ups or a later one terminates the target
+     */
+    record Batch(List<FollowUp> followUps, boolean endsTarget) {
+
+        private static final int MAX_SIZE = 100;
+
+        private static Batch startOf(List<FollowUp> all, boolean endsTarget) {
+            int size = 1;
+            while (size < all.size()
+                    && !is(Operation.PUT, all.get(size))
+                    && !is(Operation.TERMINATE, all.get(size - 1))) {
+                size++;
+            }
+            return new Batch(List.copyOf(all.subList(0, size)), endsTarget);
+        }
+
+        private static boolean is(Operation operation, FollowUp followUp) {
+            return followUp.row().operation() == operation;
+        }
+    }
+
+    record Batches(List<Batch> all, List<Message> unchecked) {}
+
+    /** Asks the source for one batch for each target, and for its first {@linkplain MessageHandler#unchecked unchecked} messages. */
+    record Find() implements RosterQuery<Batches> {
+
+        @Override
+        public Batches run(Roster roster) {
+            MessageHandler messages = ((WorkerRoster) roster).messages();
+            FollowUpQueue queue = messages.followUps();
+            return new Batches(
+                    queue.firstOfEachTarget(Batch.MAX_SIZE)
+                            .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
+                            .toList(),
+                    messages.unchecked().limit(Batch.MAX_SIZE).toList());
+        }
+    }
+
+    /**
+     * Answers how many of these follow-ups the source lacks. A query can see the result of a turn before the backups do, and a failover could still undo that turn.
+     * This command changes nothing, but its answer waits for the backups.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    record Verify(List<UUID> ids, long[] createdAt) implements FollowUpCommand {
+
+        public static Verify of(Batches found) {
+            List<FollowUp> all = found.all().stream()
+                    .flatMap(batch -> batch.followUps().stream())
+                    .toList();
+            return new Verify(
+                    all.stream().map(FollowUp::id).toList(),
+                    all.stream().mapToLong(each -> each.row().createdAt()).toArray());
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            int missing = 0;
+            for (int i = 0; i < createdAt.length; i++) {
+                FollowUp present = roster.messages().followUps().find(ids.get(i));
+                // Another attempt of the turn gives its follow-ups the same ids, but other times
+                missing += present != null && present.row().createdAt() == createdAt[i] ? 0 : 1;
+            }
+            return missing;
+        }
+    }
+
+    /**
+     * Applies the follow-ups of a batch to their target until one must wait, and answers how many are done. Their ids deduplicate them.
+     *
+     * @param replacement the command for a put whose worker exists; else null
+     * @param limit of the mailbox
+     */
+    record Apply(List<FollowUp> followUps, @Nullable UpdateWorker replacement, int limit, long now)
+            implements FollowUpCommand {
+        @Override
+        public Apply at(long ownerTime) {
+            return new Apply(followUps, replacement == null ? null : replacement.at(ownerTime), limit, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            int done = 0;
+            for (FollowUp followUp : followUps) {
+                // After the receipt is forgotten, the processed command still stops a late copy
+                FollowUpReceipts applied = roster.messages().appliedFollowUps();
+                boolean isNew = !applied.contains(followUp)
+                        && roster.processedCommands().answerTo(followUp.id()) == null;
+                if (isNew && !tryOn(roster, followUp)) {
+                    break;
+                }
+                roster.processedCommands().record(followUp.id(), 1);
+                applied.add(followUp, now);
+                done++;
+            }
+            return done;
+        }
+
+        private boolean tryOn(WorkerRoster roster, FollowUp followUp) {
+            OutboxRow row = followUp.row();
+            WorkerSelection target = WorkerSelection.named(List.of(row.name()));
+            switch (row.operation()) {
+                case SEND -> {
+                    return roster.messages()
+                            .forward(Objects.requireNonNull(row.message()), row.worker(), KeyCheck.NONE, limit, now);
+                }
+                case PUT -> {
+                    if (roster.find(row.name()) != null) {
+                        return replacement != null && !replacement.isConflict(replacement.run(roster));
+                    }
+                    enlist(roster, followUp);
+                }
+                case ENLIST -> enlist(roster, followUp);
+                case RUN -> roster.control(followUp.id(), target, WorkerRoster.Control.RUN, now);
+                case TERMINATE -> roster.terminate(followUp.id(), target, now);
+            }
+            return true;
+        }
+
+        private void enlist(WorkerRoster roster, FollowUp followUp) {
+            roster.enlist(
+                    followUp.id(),
+                    NewWorkers.of(List.of(Objects.requireNonNull(followUp.row().worker()))),
+                    now);
+        }
+
+        /** A backup that has missed a change must still apply just what the owner has applied. */
+        @Override
+        public RosterCommand<Integer> forBackups(Integer done) {
+            return done == 0 && replacement != null
+                    ? replacement.forBackups(WorkerRoster.UpdateResult.OUTDATED.ordinal())
+                    : new Apply(List.copyOf(followUps.subList(0, done)), replacement, Integer.MAX_VALUE, now);
+        }
+    }
+
+    /** Removes applied follow-ups from their source. Idempotent. */
+    record Confirm(List<UUID> ids) implements FollowUpCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            ids.forEach(roster.messages().followUps()::remove);
+            return ids.size();
+        }
+    }
+
+    /** Removes the receipts of confirmed follow-ups from their targets, which have these names. Idempotent. */
+    record Forget(List<String> names, List<UUID> ids) implements FollowUpCommand {
+
+        public static Forget of(List<FollowUp> confirmed) {
+            return new Forget(
+                    confirmed.stream().map(each -> each.row().name()).toList(),
+                    confirmed.stream().map(FollowUp::id).toList());
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            for (int i = 0; i < ids.size(); i++) {
+                roster.messages().appliedFollowUps().remove(names.get(i), ids.get(i));
+            }
+            return ids.size();
+        }
+    }
+}

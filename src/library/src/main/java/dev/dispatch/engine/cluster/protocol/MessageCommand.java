@@ -1,0 +1,162 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import dev.dispatch.engine.model.MessageHandler;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The commands and queries of senders of messages. */
+public interface MessageCommand extends WorkerCommand<Integer> {
+
+    /** Answers the ordinal of the result of {@link MessageHandler#send}. A refusal is remembered too, so a late copy cannot overturn it. */
+    record Send(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now)
+            implements MessageCommand {
+        @Override
+        public Send at(long ownerTime) {
+            return new Send(command, message, initial, key, limit, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(
+                            command,
+                            () -> roster.messages()
+                                    .send(message, initial, key, limit, now)
+                                    .ordinal());
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return message.name()::equals;
+        }
+
+        @Override
+        public boolean awaitsStore() {
+            return message.caller() == null;
+        }
+
+        @Override
+        public boolean isConflict(Integer answer) {
+            return answer != MessageHandler.SendResult.ACCEPTED.ordinal();
+        }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return isConflict(answer)
+                    ? new Refuse(command, answer, now)
+                    : new Accept(command, message, initial, key, now);
+        }
+    }
+
+    /** Replays a {@link Send} that the owner has accepted. A backup that has missed a change might see a full mailbox or no worker, and drop the message. */
+    record Accept(UUID command, Message message, @Nullable NewWorker initial, KeyCheck key, long now)
+            implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands().once(command, () -> {
+                roster.messages().forward(message, initial, key, Integer.MAX_VALUE, now);
+                return MessageHandler.SendResult.ACCEPTED.ordinal();
+            });
+        }
+    }
+
+    /** Replays a {@link Send} that the owner has refused. A backup that has missed a change might accept the message. */
+    record Refuse(UUID command, int answer, long now) implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands().once(command, () -> answer);
+        }
+    }
+
+    /** Sends a message that has no outbox to wait in, so it may exceed the limit of the mailbox; see {@link MessageHandler#forward}. */
+    record Forward(Message message, @Nullable NewWorker initial, KeyCheck key, long now) implements MessageCommand {
+        @Override
+        public Forward at(long ownerTime) {
+            return new Forward(message, initial, key, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(
+                            message.id(),
+                            () -> roster.messages().forward(message, initial, key, Integer.MAX_VALUE, now) ? 1 : 0);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return message.name()::equals;
+        }
+    }
+
+    /** Brings one check for each of these messages; see {@link MessageHandler#settle}. */
+    record Settle(List<UUID> messages, List<KeyCheck> keys, long now) implements MessageCommand {
+        @Override
+        public Settle at(long ownerTime) {
+            return new Settle(messages, keys, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            for (int i = 0; i < messages.size(); i++) {
+                roster.messages().settle(messages.get(i), keys.get(i), now);
+            }
+            return messages.size();
+        }
+    }
+
+    /** Answers 1 if {@link MessageHandler#claim} confirms the reply, else 0. */
+    record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(command, () -> roster.messages().claim(message, token) ? 1 : 0);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return name::equals;
+        }
+    }
+
+    /**
+     * If there is no reply and the message does not wait either, then the roster has lost track of the call.
+     *
+     * @param isPaused whether the worker is paused, and handles no message
+     */
+    record CallProgress(@Nullable Reply reply, boolean isWaiting, boolean isPaused) {}
+
+    record FindReply(String name, UUID message) implements RosterQuery<CallProgress> {
+
+        @Override
+        public CallProgress run(Roster roster) {
+            WorkerRoster workers = (WorkerRoster) roster;
+            boolean isWaiting = Stream.concat(
+                            workers.mailOperations().mailbox(name).stream().map(Envelope::message),
+                            workers.messages().unchecked())
+                    .anyMatch(each -> each.id().equals(message) && each.caller() != null);
+            WorkerSnapshot worker = roster.find(name);
+            boolean isPaused = worker != null
+                    && WorkerEntry.of(worker).paused()
+                    && !WorkerEntry.of(worker).isReceiving();
+            return new CallProgress(workers.messages().findReply(message), isWaiting, isPaused);
+        }
+    }
+}

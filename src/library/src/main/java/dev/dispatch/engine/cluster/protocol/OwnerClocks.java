@@ -1,0 +1,23 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.registry.RosterCommand;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/** The clocks of the instance that runs a call. No roster uses the wall clock of a caller, except for the deadlines of turns. */
+public record OwnerClocks(InstantSource wall, InstantSource cluster) {
+    /** The key of the clocks in the user context of their member. */
+    public static final String KEY = "dispatch.clocks";
+
+    /** Null while the member is starting. */
+    static @Nullable OwnerClocks of(HazelcastInstance member) {
+        return (OwnerClocks) member.getUserContext().get(KEY);
+    }
+
+    /** Gives a command the present times, so that the backups replay it alike. */
+    WorkerCommand.Timed stamp(RosterCommand<Integer> command) {
+        long now = wall.millis();
+        return new WorkerCommand.Timed(command.at(now), now, cluster.millis());
+    }
+}

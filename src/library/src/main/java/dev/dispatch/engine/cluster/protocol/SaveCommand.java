@@ -1,0 +1,121 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import com.hazelcast.core.ReadOnly;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.RejectedWorker;
+import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.member.transport.BackupPolicy;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.Roster;
+import java.util.List;
+import java.util.Map.Entry;
+import org.jspecify.annotations.Nullable;
+
+/** A step of a save. Unlike a {@link RosterCommand}, it also runs on a roster whose load the store has yet to confirm. */
+public interface SaveCommand<R> extends EntryProcessor<Integer, Roster, @Nullable R> {
+
+    @Nullable
+    R run(WorkerRoster roster);
+
+    /** Answers null if the roster does not exist. */
+    @Override
+    default @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
+        return entry.getValue() instanceof WorkerRoster roster ? run(roster) : null;
+    }
+
+    record Summarize() implements SaveCommand<SaveLog.Summary>, ReadOnly {
+        @Override
+        public SaveLog.Summary run(WorkerRoster roster) {
+            return roster.summary();
+        }
+    }
+
+    record MeasureHeap() implements SaveCommand<RosterBytes>, ReadOnly {
+        @Override
+        public RosterBytes run(WorkerRoster roster) {
+            return roster.bytes();
+        }
+    }
+
+    /** Begins a save. The backups replay this command, so the answer has a mark that they have confirmed. */
+    record TakeCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<RosterCheckpoint> {
+        @Override
+        public @Nullable RosterCheckpoint run(WorkerRoster roster) {
+            roster.saveLog().reject(rejections);
+            return roster.checkpoint();
+        }
+
+        @Override
+        public EntryProcessor<Integer, Roster, @Nullable RosterCheckpoint> getBackupProcessor() {
+            return new RecordCheckpoint(rejections);
+        }
+    }
+
+    /** A {@link TakeCheckpoint} at a backup, which needs the mark but not the workers. */
+    record RecordCheckpoint(List<RejectedWorker> rejections) implements SaveCommand<RosterCheckpoint> {
+        @Override
+        public @Nullable RosterCheckpoint run(WorkerRoster roster) {
+            roster.saveLog().reject(rejections);
+            roster.saveLog().recordCheckpoint();
+            return null;
+        }
+    }
+
+    /** Answers the ordinal of the {@link SaveLog.Comparison}; see {@link WorkerRoster#compare}. */
+    record Compare(Mark known, Mark found, long epoch) implements SaveCommand<Integer>, BackupPolicy {
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.compare(known, found, epoch).ordinal();
+        }
+
+        /** A backup is compared again before it takes over. */
+        @Override
+        public boolean awaitsBackups() {
+            return false;
+        }
+    }
+
+    /** See {@link WorkerRoster#queueDeferredChanges}. */
+    record QueueDeferredChanges() implements SaveCommand<SaveLog.Summary> {
+        @Override
+        public SaveLog.Summary run(WorkerRoster roster) {
+            roster.queueDeferredChanges();
+            return roster.summary();
+        }
+    }
+
+    /** See {@link SaveLog#requireFullSave}. */
+    record RequireFullSave() implements SaveCommand<Boolean> {
+        @Override
+        public Boolean run(WorkerRoster roster) {
+            roster.saveLog().requireFullSave();
+            return true;
+        }
+    }
+
+    /** See {@link SaveLog#retryRejected}. */
+    record RetryRejected() implements SaveCommand<Boolean> {
+        @Override
+        public Boolean run(WorkerRoster roster) {
+            roster.saveLog().retryRejected(roster);
+            return true;
+        }
+    }
+
+    /** Removes a roster, so that it is loaded again. A late copy of this command leaves a later load alone. */
+    record Unload(long load) implements EntryProcessor<Integer, Roster, Boolean> {
+        @Override
+        public Boolean process(Entry<Integer, @Nullable Roster> entry) {
+            if (entry.getValue() instanceof WorkerRoster roster
+                    && roster.saveLog().loadId() == load) {
+                roster.discard();
+                entry.setValue(null);
+            }
+            return true;
+        }
+    }
+}

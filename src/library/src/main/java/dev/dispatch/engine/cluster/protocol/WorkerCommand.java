@@ -1,0 +1,287 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceAware;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.NewDeadline;
+import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map.Entry;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A change of a {@link WorkerRoster}. */
+public interface WorkerCommand<R> extends RosterCommand<R> {
+    R run(WorkerRoster roster);
+
+    @Override
+    default R run(Roster roster) {
+        return run((WorkerRoster) roster);
+    }
+
+    /** See {@link WorkerRoster#runAwaited}. */
+    record Awaited(RosterCommand<Integer> command) implements WorkerCommand<Integer> {
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.runAwaited(() -> command.run(roster));
+        }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return new Awaited(command.forBackups(answer));
+        }
+    }
+
+    /** A command with the times at which its owner has run it; see {@link WorkerRoster#setTime}. */
+    record Timed(RosterCommand<Integer> command, long wallTime, long clusterTime) implements WorkerCommand<Integer> {
+        @Override
+        public Integer run(WorkerRoster roster) {
+            roster.setTime(wallTime, clusterTime);
+            return command.run(roster);
+        }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return new Timed(command.forBackups(answer), wallTime, clusterTime);
+        }
+    }
+
+    /** A query that has no answer until the roster {@linkplain WorkerRoster#isComparedIn is compared} in an epoch. */
+    record IfCompared<R>(long epoch, RosterQuery<R> query) implements RosterQuery<R> {
+        @Override
+        public @Nullable R process(Entry<Integer, @Nullable Roster> entry) {
+            return entry.getValue() instanceof WorkerRoster roster && roster.isComparedIn(epoch) ? run(roster) : null;
+        }
+
+        @Override
+        public R run(Roster roster) {
+            return query.run(roster);
+        }
+    }
+
+    /** Enlists workers, and answers how many had a free name. */
+    record EnlistWorkers(UUID command, NewWorkers workers, long now) implements WorkerCommand<Integer> {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.enlist(command, workers, now);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            Set<String> names = new HashSet<>();
+            workers.forEach(worker -> names.add(worker.name()));
+            return names::contains;
+        }
+    }
+
+    /** Replaces the state of a worker; see {@link WorkerRoster#update}. */
+    @SuppressWarnings("ArrayRecordComponent") // sent, never compared
+    record UpdateWorker(
+            UUID command,
+            String name,
+            long enlistedAt,
+            long revision,
+            byte[] state,
+            boolean isEqual,
+            long nextTurnAt,
+            long schedule,
+            long plannedAt,
+            long now)
+            implements WorkerCommand<Integer> {
+        @Override
+        public UpdateWorker at(long ownerTime) {
+            return new UpdateWorker(
+                    command, name, enlistedAt, revision, state, isEqual, nextTurnAt, schedule, plannedAt, ownerTime);
+        }
+
+        /** Answers the ordinal of the {@link WorkerRoster.UpdateResult}. */
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.update(
+                            command,
+                            name,
+                            enlistedAt,
+                            revision,
+                            state,
+                            isEqual,
+                            new Deadline(nextTurnAt, schedule, plannedAt),
+                            now)
+                    .ordinal();
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return name::equals;
+        }
+
+        @Override
+        public boolean isConflict(Integer answer) {
+            return answer != WorkerRoster.UpdateResult.MADE.ordinal();
+        }
+
+        @Override
+        public RosterCommand<Integer> forBackups(Integer answer) {
+            return isConflict(answer) ? new RefuseUpdate(command, name, enlistedAt, revision, now) : this;
+        }
+    }
+
+    /**
+     * Replays an {@link UpdateWorker} that the owner has refused. A backup that has missed a change may see no conflict. It must not make the
+     * update, because the caller retries with a new command, and a failover would then apply the change twice.
+     */
+    record RefuseUpdate(UUID command, String name, long enlistedAt, long revision, long now)
+            implements WorkerCommand<Integer> {
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.refuseUpdate(command, name, enlistedAt, revision, now).ordinal();
+        }
+    }
+
+    /** See {@link WorkerRoster#reschedule}. */
+    record RescheduleWorkers(List<NewDeadline> deadlines) implements WorkerCommand<Integer> {
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.reschedule(deadlines);
+        }
+    }
+
+    record FindStoredMark() implements RosterQuery<Mark> {
+        @Override
+        public Mark run(Roster roster) {
+            return ((WorkerRoster) roster).saveLog().storedMark();
+        }
+    }
+
+    record CountWorkers() implements RosterQuery<WorkerRoster.Count> {
+        @Override
+        public WorkerRoster.Count run(Roster roster) {
+            return ((WorkerRoster) roster).count();
+        }
+    }
+
+    record FindOverview(long now) implements RosterQuery<RosterOverview> {
+        @Override
+        public RosterOverview run(Roster roster) {
+            return ((WorkerRoster) roster).overview(now);
+        }
+    }
+
+    /** See {@link WorkerRoster#recentlyEnded}. */
+    record FindRecentlyEnded(String search) implements RosterQuery<Roster.Slice> {
+        @Override
+        public Roster.Slice run(Roster roster) {
+            List<WorkerSnapshot> ends = ((WorkerRoster) roster).recentlyEnded(search);
+            return new Roster.Slice(ends.size(), 0, ends);
+        }
+    }
+
+    /** Runs, pauses or resumes the selected workers of a roster, and answers how many there were. */
+    record ControlWorkers(UUID command, WorkerSelection selection, WorkerRoster.Control steering, long now)
+            implements WorkerCommand<Integer> {
+        @Override
+        public ControlWorkers at(long ownerTime) {
+            return new ControlWorkers(command, selection, steering, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.control(command, selection, steering, now);
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return selection.selectsName();
+        }
+    }
+
+    /**
+     * Ends and begins attempts, and answers which of the running ones are revoked.
+     *
+     * @param creates whether it creates rosters that do not exist yet; false if they are loaded from a store
+     */
+    record ExchangeTurns(Exchange exchange, boolean creates) implements WorkerCommand<long[]> {
+        @Override
+        public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
+            if (creates && entry.getValue() == null) {
+                entry.setValue(new WorkerRoster());
+            }
+            return WorkerCommand.super.process(entry);
+        }
+
+        @Override
+        public long[] run(WorkerRoster roster) {
+            return roster.exchange(exchange).revoked();
+        }
+    }
+
+    /**
+     * The operation that carries an exchange to the owner of a roster. It hands out turns only if it runs in the
+     * sender's process, so the due workers are never serialized. Backups replay it as {@link ExchangeTurns}.
+     */
+    final class ExchangeOperation
+            implements EntryProcessor<Integer, Roster, long @Nullable []>, HazelcastInstanceAware {
+        private static final long serialVersionUID = 1;
+
+        private final transient Exchange.@Nullable Watcher watcher;
+        private transient volatile ExchangeTurns command;
+        private transient volatile Exchange.@Nullable Answer answer;
+
+        public ExchangeOperation(ExchangeTurns command, Exchange.@Nullable Watcher watcher) {
+            this.command = command;
+            this.watcher = watcher;
+        }
+
+        public ExchangeTurns command() {
+            return command;
+        }
+
+        @Override
+        public void setHazelcastInstance(HazelcastInstance hazelcast) {
+            String process = hazelcast.getCluster().getLocalMember().getAttribute(MemberConfig.PROCESS);
+            if (!command.exchange().process().toString().equals(process)) {
+                command = new ExchangeTurns(command.exchange().withoutRequest(), command.creates());
+            }
+        }
+
+        @Override
+        public long @Nullable [] process(Entry<Integer, @Nullable Roster> entry) {
+            Roster roster = entry.getValue();
+            if (roster == null || !roster.isLoaded() || command.exchange().request() == null) {
+                return command.process(entry);
+            }
+            Exchange.Answer given = ((WorkerRoster) roster).exchange(command.exchange(), watcher);
+            answer = given;
+            return given.revoked();
+        }
+
+        @Override
+        public EntryProcessor<Integer, Roster, long @Nullable []> getBackupProcessor() {
+            return command;
+        }
+
+        /**
+         * The answer to the exchange. If the operation ran in another process, the answer has only the {@code revoked}
+         * tokens that it returned.
+         */
+        public Exchange.Answer answer(long @Nullable [] revoked) {
+            Exchange.Answer given = answer;
+            return given != null ? given : new Exchange.Answer(revoked == null ? new long[0] : revoked);
+        }
+    }
+}

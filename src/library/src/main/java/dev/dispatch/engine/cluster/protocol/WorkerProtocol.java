@@ -1,0 +1,170 @@
+package dev.dispatch.engine.cluster.protocol;
+
+import static dev.dispatch.grid.member.RecordCodec.recordType;
+
+import dev.dispatch.engine.model.Acknowledgment;
+import dev.dispatch.engine.model.CheckpointMail;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.FollowUp;
+import dev.dispatch.engine.model.ManualRuns;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.MessageHandler;
+import dev.dispatch.engine.model.NewDeadline;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.RejectedWorker;
+import dev.dispatch.engine.model.RosterBytes;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.SaveLog;
+import dev.dispatch.engine.model.TurnEffects;
+import dev.dispatch.engine.model.TurnHolds;
+import dev.dispatch.engine.model.TurnResults;
+import dev.dispatch.engine.model.UnsavedMail;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.WorkerRosterSnapshot;
+import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.mailbox.UnstoredMessages;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.registry.ProtocolTypes;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerQuery;
+import java.util.List;
+import java.util.Objects;
+
+/** The Compact types of what is sent to the rosters of an application, and of the answers. */
+public final class WorkerProtocol {
+
+    public static List<CompactType<?>> types() {
+        var exchange = recordType("dispatch.exchange-turns", WorkerCommand.ExchangeTurns.class);
+        var update = recordType("dispatch.update-worker", WorkerCommand.UpdateWorker.class);
+        var call = recordType("dispatch.call", Call.Request.class);
+        return ProtocolTypes.with(
+                ProtocolTypes.roster(
+                        new WorkerRoster(), WorkerRosterSnapshot.class, WorkerRoster::extras, WorkerRoster::of),
+                exchange,
+                new CompactType<>(
+                        "dispatch.exchange-operation",
+                        new WorkerCommand.ExchangeOperation(exchange.specimen(), null),
+                        in -> new WorkerCommand.ExchangeOperation(
+                                Objects.requireNonNull(in.readCompact("command")), null),
+                        (out, operation) -> out.writeCompact("command", operation.command())),
+                new CompactType<>(
+                        call.typeName(),
+                        new Call(call.specimen()),
+                        in -> new Call(call.read(in)),
+                        (out, each) -> call.write(out, each.request())),
+                Acknowledgments.TYPE,
+                recordType("dispatch.message", Message.class),
+                recordType("dispatch.message-caller", Message.Caller.class),
+                recordType("dispatch.envelope", Envelope.class),
+                recordType("dispatch.removed-message", RemovedMessage.class),
+                recordType("dispatch.unstored-messages", UnstoredMessages.class),
+                recordType("dispatch.used-key", UsedKey.class),
+                recordType("dispatch.reply", Reply.class),
+                recordType("dispatch.mail-count", MailCount.class),
+                recordType("dispatch.follow-up", FollowUp.class),
+                recordType("dispatch.outbox-row", OutboxRow.class),
+                recordType("dispatch.roster-id", RosterId.class),
+                recordType("dispatch.new-worker", NewWorker.class),
+                recordType("dispatch.turn-effects", TurnEffects.class),
+                recordType("dispatch.checkpoint-mail", CheckpointMail.class),
+                recordType("dispatch.unsaved-mail", UnsavedMail.Change.class),
+                recordType("dispatch.omitted-mail", UnsavedMail.Omission.class),
+                recordType("dispatch.mail", MessageHandler.Snapshot.class),
+                recordType("dispatch.send", MessageCommand.Send.class),
+                recordType("dispatch.accept-send", MessageCommand.Accept.class),
+                recordType("dispatch.refuse-send", MessageCommand.Refuse.class),
+                recordType("dispatch.key-check", KeyCheck.class),
+                recordType("dispatch.settle", MessageCommand.Settle.class),
+                recordType("dispatch.claim-reply", MessageCommand.ClaimReply.class),
+                recordType("dispatch.find-reply", MessageCommand.FindReply.class),
+                recordType("dispatch.call-progress", MessageCommand.CallProgress.class),
+                recordType("dispatch.forward-committed", MessageCommand.Forward.class),
+                recordType("dispatch.follow-up-batch", FollowUpCommand.Batch.class),
+                recordType("dispatch.follow-up-batches", FollowUpCommand.Batches.class),
+                recordType("dispatch.find-follow-ups", FollowUpCommand.Find.class),
+                recordType("dispatch.verify-follow-ups", FollowUpCommand.Verify.class),
+                recordType("dispatch.apply-follow-ups", FollowUpCommand.Apply.class),
+                recordType("dispatch.confirm-follow-ups", FollowUpCommand.Confirm.class),
+                recordType("dispatch.forget-follow-ups", FollowUpCommand.Forget.class),
+                recordType("dispatch.timed", WorkerCommand.Timed.class),
+                recordType("dispatch.awaited", WorkerCommand.Awaited.class),
+                recordType("dispatch.if-compared", WorkerCommand.IfCompared.class),
+                recordType("dispatch.refuse-update", WorkerCommand.RefuseUpdate.class),
+                recordType("dispatch.call-reply", Call.Reply.class),
+                recordType("dispatch.find-stored-mark", WorkerCommand.FindStoredMark.class),
+                recordType("dispatch.mark", Mark.class),
+                recordType("dispatch.checkpoint", RosterCheckpoint.class),
+                recordType("dispatch.acknowledgment", Acknowledgment.class),
+                recordType("dispatch.rejection", RejectedWorker.class),
+                recordType("dispatch.save-log", SaveLog.Snapshot.class),
+                recordType("dispatch.unsaved-change", SaveLog.Change.class),
+                recordType("dispatch.save-summary", SaveLog.Summary.class),
+                recordType("dispatch.summarize", SaveCommand.Summarize.class),
+                recordType("dispatch.take-checkpoint", SaveCommand.TakeCheckpoint.class),
+                recordType("dispatch.record-checkpoint", SaveCommand.RecordCheckpoint.class),
+                recordType("dispatch.compare", SaveCommand.Compare.class),
+                recordType("dispatch.queue-deferred-changes", SaveCommand.QueueDeferredChanges.class),
+                recordType("dispatch.require-full-save", SaveCommand.RequireFullSave.class),
+                recordType("dispatch.retry-rejected", SaveCommand.RetryRejected.class),
+                recordType("dispatch.unload", SaveCommand.Unload.class),
+                recordType("dispatch.receipt", OutboxReceipt.class),
+                recordType("dispatch.entry", WorkerEntry.class),
+                recordType("dispatch.holds", TurnHolds.class),
+                recordType("dispatch.manual-runs", ManualRuns.class),
+                recordType("dispatch.failure", WorkerEntry.Failure.class),
+                recordType("dispatch.attempt", WorkerEntry.Attempt.class),
+                new CompactType<>(
+                        "dispatch.history",
+                        History.of(0, 0, History.Outcome.COMPLETED, "", null, null),
+                        in -> Objects.requireNonNull(History.read(in.readString("lines"))),
+                        (out, history) -> out.writeString("lines", History.write(history))),
+                recordType("dispatch.filter", WorkerQuery.Filter.class),
+                recordType("dispatch.find-overview", WorkerCommand.FindOverview.class),
+                recordType("dispatch.roster-overview", RosterOverview.class),
+                recordType("dispatch.failure-group", FailureGroup.class),
+                recordType("dispatch.find-recently-ended", WorkerCommand.FindRecentlyEnded.class),
+                recordType("dispatch.new-workers", NewWorkers.class),
+                recordType("dispatch.new-deadline", NewDeadline.class),
+                recordType("dispatch.deadline", WorkerEntry.Deadline.class),
+                recordType("dispatch.turn-results", TurnResults.class),
+                recordType("dispatch.turn-exchange", Exchange.class),
+                recordType("dispatch.enlist-workers", WorkerCommand.EnlistWorkers.class),
+                update,
+                new CompactType<>(
+                        "dispatch.memory-call",
+                        new MemoryCall(update.specimen()),
+                        in -> new MemoryCall(Objects.requireNonNull(in.readCompact("command"))),
+                        (out, each) -> out.writeCompact("command", each.command())),
+                recordType("dispatch.reschedule-workers", WorkerCommand.RescheduleWorkers.class),
+                recordType("dispatch.count-workers", WorkerCommand.CountWorkers.class),
+                recordType("dispatch.measure-heap", SaveCommand.MeasureHeap.class),
+                recordType("dispatch.roster-bytes", RosterBytes.class),
+                new CompactType<>(
+                        "dispatch.find-heap-shortage",
+                        new FindHeapShortage(),
+                        in -> new FindHeapShortage(),
+                        (out, query) -> {}),
+                recordType("dispatch.list-names", RosterQuery.ListNames.class),
+                recordType("dispatch.names", RosterQuery.Names.class),
+                recordType("dispatch.find-workers", RosterQuery.FindWorkers.class),
+                recordType("dispatch.worker-count", WorkerRoster.Count.class),
+                recordType("dispatch.turn-request", Exchange.Request.class),
+                recordType("dispatch.control-workers", WorkerCommand.ControlWorkers.class));
+    }
+
+    private WorkerProtocol() {}
+}

@@ -1,0 +1,5 @@
+/** The wire protocol of rosters: commands, queries, answers and their serialization. */
+@NullMarked
+package dev.dispatch.engine.cluster.protocol;
+
+import org.jspecify.annotations.NullMarked;

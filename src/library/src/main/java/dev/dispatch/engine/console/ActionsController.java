@@ -1,0 +1,210 @@
+package dev.dispatch.engine.console;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.springframework.http.HttpStatus;
+import org.springframework.util.Assert;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.databind.JsonNode;
+
+/** The API by which people change workers. Each change is logged. */
+record ActionsController(KindLookup kinds) {
+    private static final int MAX_BODY_BYTES = 512 * 1_024;
+    private static final Set<String> CRITERIA = Set.of("search", "status", "cause", "state");
+    private static final int UNLIMITED = Integer.MAX_VALUE;
+    private static final Map<String, String> PAST_TENSE =
+            Map.of("run", "ran", "pause", "paused", "resume", "resumed", "terminate", "terminated");
+
+    /** An edit is retried, because a failed attempt of a turn can change the worker between the read and the write. */
+    private static final int EDIT_ATTEMPTS = 3;
+
+    record Outcome(
+            int workers,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int skippedPaused) {}
+
+    ServerResponse terminate(ServerRequest request) {
+        KindClient<?> kind = kinds.of(request);
+        String name = Objects.requireNonNull(KindLookup.withName(request).get("name"));
+        WorkerSelection named = WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+        if (apply(request, kind, "terminate", named, UNLIMITED).workers() == 0) {
+            throw KindLookup.noWorker(name);
+        }
+        return ServerResponse.noContent().build();
+    }
+
+    ServerResponse terminateAll(ServerRequest request) {
+        Map<String, String> parameters = Http.parameters(request, "search", "all", "state");
+        String search = PageRequest.search(parameters.getOrDefault("search", ""));
+        WorkerQuery.Filter filter = KindLookup.filter(null, null, parameters.getOrDefault("state", ""));
+        Assert.isTrue(
+                parameters.getOrDefault("all", "false").equals(String.valueOf(search.isEmpty() && filter == null)),
+                "Set either search=… or all=true; state=… can narrow or replace the search");
+        WorkerSelection matching = new WorkerSelection(List.of(), search, Long.MAX_VALUE, filter);
+        Outcome outcome = apply(request, kinds.of(request), "terminate", matching, UNLIMITED);
+        return Http.json(Map.of("terminated", outcome.workers()));
+    }
+
+    ServerResponse applyAction(ServerRequest request) throws IOException {
+        int atMost = PageRequest.number(Http.parameters(request, "atMost"), "atMost", UNLIMITED);
+        Assert.isTrue(atMost >= 0, "atMost must be 0 or more, not " + atMost);
+        KindClient<?> kind = kinds.of(request);
+        WorkerSelection selection = selection(Http.body(request, MAX_BODY_BYTES));
+        return Http.json(apply(request, kind, request.pathVariable("action"), selection, atMost));
+    }
+
+    private static Outcome apply(
+            ServerRequest request, KindClient<?> kind, String action, WorkerSelection asked, int atMost) {
+        WorkerQuery.Filter filter = asked.filter();
+        boolean needsNames = atMost != UNLIMITED || (filter != null && filter.readsStates());
+        WorkerSelection selection = needsNames ? presentMatches(kind, asked, atMost) : asked;
+        // Counted first, because the turns change which workers match
+        int paused =
+                action.equals("run") ? kind.rosters().count(paused(selection)).workers() : 0;
+        int selected = paused == 0 ? 0 : kind.rosters().count(selection).workers();
+        int changed = change(request, kind, action, selection, AuditLog.describe(asked));
+        return new Outcome(changed, Math.max(0, Math.min(paused, selected - changed)));
+    }
+
+    /** Selects the workers that match now by name. Keeps the filter, to spare a worker that stops matching. */
+    private static WorkerSelection presentMatches(KindClient<?> kind, WorkerSelection selection, int atMost) {
+        List<String> names = new FindSelectedNames(selection).askEach(kind.rosters());
+        if (names.size() > atMost) {
+            throw new ResponseStatusException(HttpStatus.CONFLICT, names.size() + " match by now. Nothing was changed");
+        }
+        return new WorkerSelection(names, null, selection.enlistedUntil(), selection.filter());
+    }
+
+    /** The paused workers with the names or the search of a selection. A selection has only one filter, so its own is dropped. */
+    private static WorkerSelection paused(WorkerSelection selection) {
+        return new WorkerSelection(
+                selection.names(),
+                selection.search(),
+                selection.enlistedUntil(),
+                KindLookup.filter("paused", null, ""));
+    }
+
+    private static int change(
+            ServerRequest request, KindClient<?> kind, String action, WorkerSelection selection, String description) {
+        UUID command = UUID.randomUUID();
+        long now = System.currentTimeMillis();
+        String subject = kind.kind().name() + ": " + description;
+        try {
+            int changed = action.equals("terminate")
+                    ? kind.rosters().terminate(command, selection, now)
+                    : kind.rosters()
+                            .change(
+                                    selection,
+                                    part -> new WorkerCommand.ControlWorkers(
+                                            command,
+                                            part,
+                                            WorkerRoster.Control.valueOf(action.toUpperCase(Locale.ROOT)),
+                                            now));
+            AuditLog.log(request, "%s %d of %s".formatted(PAST_TENSE.get(action), changed, subject));
+            return changed;
+        } catch (WorkersUnavailableException e) {
+            AuditLog.log(
+                    request,
+                    "may have %s some of %s"
+                            .formatted(action.equals("run") ? action : PAST_TENSE.get(action), subject));
+            throw e;
+        }
+    }
+
+    /** Replaces a state, unless it has changed since the person read it. */
+    ServerResponse edit(ServerRequest request) throws IOException {
+        Http.parameters(request);
+        KindClient<?> kind = kinds.of(request);
+        if (!kinds.hasBean().test(kind.kind().name())) {
+            throw new ResponseStatusException(
+                    HttpStatus.UNPROCESSABLE_CONTENT,
+                    "This instance has no Worker bean %s, so it cannot check a state. Edit it at an instance that has the bean"
+                            .formatted(kind.kind().name()));
+        }
+        // The body can be larger than the state, because the state is indented, and escaped as a string
+        JsonNode body = Http.body(
+                request,
+                MAX_BODY_BYTES + 4 * Math.min(kind.kind().settings().maxState().toBytes(), 1 << 26));
+        Assert.isTrue(
+                body.size() == 3
+                        && Stream.of("name", "revision", "state")
+                                .map(body::path)
+                                .allMatch(JsonNode::isString),
+                "The body must have the strings name, revision and state");
+        String name = WorkerName.withSpaces(body.get("name").stringValue());
+        for (int attempt = 0; attempt < EDIT_ATTEMPTS; attempt++) {
+            WorkerSnapshot worker = kind.rosters().lookUp(name).worker();
+            if (worker == null) {
+                throw KindLookup.noWorker(name);
+            }
+            if (!WorkerDetails.revision(worker).equals(body.get("revision").stringValue())) {
+                throw new ResponseStatusException(
+                        HttpStatus.CONFLICT,
+                        "The state has changed since it was read. Pause the worker, and edit its present state");
+            }
+            if (edit(request, kind, worker, body.get("state").stringValue())) {
+                return Http.json(Map.of("workers", 1));
+            }
+        }
+        throw new ResponseStatusException(HttpStatus.CONFLICT, "The worker takes a turn. Pause it, and save again");
+    }
+
+    private static boolean edit(ServerRequest request, KindClient<?> kind, WorkerSnapshot worker, String state) {
+        String change = "edited the state of '%s' of %s"
+                .formatted(worker.name(), kind.kind().name());
+        try {
+            boolean isMade =
+                    kind.edit(worker, state.getBytes(StandardCharsets.UTF_8)) == WorkerRoster.UpdateResult.MADE;
+            if (isMade) {
+                AuditLog.log(request, change);
+            }
+            return isMade;
+        } catch (WorkersUnavailableException e) {
+            AuditLog.log(request, "may have " + change);
+            throw e;
+        }
+    }
+
+    private static WorkerSelection selection(JsonNode body) {
+        JsonNode names = body.path("names");
+        if (body.size() == 1 && names.isArray()) {
+            Assert.isTrue(
+                    names.size() <= PageRequest.MAX_SIZE && names.valueStream().allMatch(JsonNode::isString),
+                    "'names' must be at most " + PageRequest.MAX_SIZE + " strings");
+            return WorkerSelection.named(names.valueStream()
+                    .map(JsonNode::stringValue)
+                    .map(WorkerName::withSpaces)
+                    .toList());
+        }
+        String search = PageRequest.search(body.path("search").stringValue(""));
+        WorkerQuery.Filter filter = KindLookup.filter(
+                body.path("status").stringValue(null),
+                body.path("cause").stringValue(null),
+                body.path("state").stringValue(""));
+        boolean hasCriteria = CRITERIA.containsAll(body.propertyNames())
+                && body.valueStream().allMatch(JsonNode::isString)
+                && (filter != null || !search.isEmpty());
+        Assert.isTrue(
+                hasCriteria || (body.size() == 1 && body.path("all").booleanValue(false)),
+                "The body must be one of {\"names\": [\"…\"]}, {\"search\": \"…\"} and {\"all\": true}; a search can have a status, a cause and a state");
+        return new WorkerSelection(List.of(), search, Long.MAX_VALUE, filter);
+    }
+}

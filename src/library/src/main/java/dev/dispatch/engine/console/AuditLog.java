@@ -1,0 +1,49 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.Workers;
+import java.security.Principal;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.web.servlet.function.ServerRequest;
+
+/** Logs who has changed what. States and the bodies of messages stay out of the log. */
+final class AuditLog {
+    private static final int LOGGED_NAMES = 20;
+
+    /** These characters are replaced, so that a worker's name cannot forge a line of the log. */
+    private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private AuditLog() {}
+
+    static String describe(WorkerSelection selection) {
+        List<String> names = selection.names();
+        String search = selection.search();
+        WorkerQuery.Filter filter = selection.filter();
+        if (search == null) {
+            return names.stream()
+                    .limit(LOGGED_NAMES)
+                    .collect(Collectors.joining("', '", "'", names.size() > LOGGED_NAMES ? "', …" : "'"));
+        }
+        return "all"
+                + (filter == null || filter.condition() == WorkerQuery.Filter.Condition.ANY
+                        ? ""
+                        : " " + Http.text(filter.condition()))
+                + (filter == null || filter.cause() == 0 ? "" : " with the cause " + KindLookup.id(filter.cause()))
+                + (search.isEmpty() ? "" : " matching '" + search + "'")
+                + (filter != null && filter.readsStates() ? " with a given text in their state" : "");
+    }
+
+    /** Logs a change, such as "paused 3 of mails", with the user and the address of the request. */
+    static void log(ServerRequest request, String change) {
+        String user = request.principal().map(Principal::getName).orElse("A user without a login");
+        String line = "%s (%s) %s".formatted(user, request.servletRequest().getRemoteAddr(), change);
+        log.info("Console: {}", UNPRINTABLE.matcher(line).replaceAll("?"));
+    }
+}

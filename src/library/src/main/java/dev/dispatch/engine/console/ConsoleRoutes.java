@@ -1,0 +1,141 @@
+package dev.dispatch.engine.console;
+
+import static dev.dispatch.engine.console.Http.answer;
+import static dev.dispatch.engine.console.Http.noRoute;
+import static dev.dispatch.engine.console.Http.problem;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.springframework.web.servlet.function.RequestPredicates.GET;
+import static org.springframework.web.servlet.function.RequestPredicates.path;
+
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.grid.cluster.DrainRefusedException;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeanWrapperImpl;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.MediaTypeFactory;
+import org.springframework.util.StringUtils;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.HandlerFunction;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import org.springframework.web.util.HtmlUtils;
+
+/**
+ * Serves the console and the API of an application's workers. The application's security rules apply, and then
+ * {@link ConsoleAccess}. Routes and JSON bypass the application's component scan, controller advice, message converters and error pages.
+ *
+ * @param root the path of the console, without a slash at its end
+ * @param traceUrl the address of a trace, with {@link #TRACE_ID}; null if none is configured
+ */
+public record ConsoleRoutes(
+        String root,
+        ConsoleAccess access,
+        @Nullable String traceUrl,
+        KindLookup kinds,
+        Supplier<Optional<WorkerStore>> store,
+        Supplier<Instances> instances,
+        Supplier<Overview> overview) {
+    public static final String TRACE_ID = "{traceId}";
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    public RouterFunction<ServerResponse> routes() {
+        KindsController kindsApi = new KindsController(kinds);
+        WorkersController workers = new WorkersController(kinds, store, instances, traceUrl);
+        ActionsController actions = new ActionsController(kinds);
+        MessagesController messages = new MessagesController(kinds);
+        MessageActionsController messageActions = new MessageActionsController(kinds);
+        InstancesController instancesApi = new InstancesController(instances, overview);
+        String api = root + "/api/workers";
+
+        String kind = api + "/{kind}";
+        return RouterFunctions.route()
+                .route(GET(root).or(GET(root + "/")).or(GET(root + "/workers/**")), this::page)
+                .GET(root + "/files/workers/{file:[a-z]+\\.(?:css|js|svg)}", ConsoleRoutes::file)
+                .GET(root + "/api/instances", instancesApi::list)
+                .GET(root + "/api/centers", instancesApi::listAsCenters)
+                .POST(
+                        root + "/api/{collection:instances|centers}/{id}/{action:drain|resume}",
+                        instancesApi::drainOrResume)
+                .GET(root + "/api/kinds/{kind}", kindsApi::find)
+                .GET(root + "/api/kinds/{kind}/messages", messages::mailbox)
+                .GET(root + "/api/kinds/{kind}/dead-letters", messages::deadLetters)
+                .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/retry", messageActions::retry)
+                .POST(root + "/api/kinds/{kind}/{list:messages|dead-letters}/discard", messageActions::discard)
+                .GET(root + "/api/outbox", new OutboxController(store)::list)
+                .GET(api, kindsApi::list)
+                .GET(kind, workers::list)
+                .DELETE(kind, actions::terminateAll)
+                .GET(kind + "/{name}", workers::find)
+                .DELETE(kind + "/{name}", actions::terminate)
+                // ?name= is for names that cannot be path segments, such as .. or a/b
+                .GET(kind + "/", workers::find)
+                .DELETE(kind + "/", actions::terminate)
+                .POST(kind + "/{action:run|pause|resume|terminate}", actions::applyAction)
+                .POST(kind + "/edit", actions::edit)
+                .route(path(root + "/api/**"), Http::noRoute)
+                .filter(this::guard)
+                .build();
+    }
+
+    /** Checks the access, and turns each exception into a problem detail. */
+    private ServerResponse guard(ServerRequest request, HandlerFunction<ServerResponse> handler) {
+        try {
+            String refusal = access.refusal(request.servletRequest());
+            return refusal == null ? handler.handle(request) : problem(request, HttpStatus.FORBIDDEN, refusal);
+        } catch (ResponseStatusException e) {
+            return problem(request, HttpStatus.valueOf(e.getStatusCode().value()), e.getReason());
+        } catch (IllegalArgumentException e) {
+            return problem(request, HttpStatus.BAD_REQUEST, e.getMessage());
+        } catch (DrainRefusedException e) {
+            return problem(request, HttpStatus.CONFLICT, e.getMessage());
+        } catch (WorkersUnavailableException e) {
+            return problem(request, HttpStatus.SERVICE_UNAVAILABLE, e.getMessage());
+        } catch (Exception e) {
+            log.error(
+                    "{} {} failed; answering 500",
+                    request.method(),
+                    request.requestPath().value(),
+                    e);
+            return problem(request, HttpStatus.INTERNAL_SERVER_ERROR, "The log of the application has the cause");
+        }
+    }
+
+    private ServerResponse page(ServerRequest request) throws IOException {
+        // Relative links work with any context path, servlet path and proxy
+        String path = request.requestPath().pathWithinApplication().value();
+        String page = new ClassPathResource("dispatch/workers/index.html")
+                .getContentAsString(UTF_8)
+                .replace("{base}", "../".repeat(StringUtils.countOccurrencesOf(path, "/") - 1) + root.substring(1))
+                .replace("{csrfHeader}", csrf(request, "headerName"))
+                .replace("{csrfToken}", csrf(request, "token"));
+        return answer(HttpStatus.OK, MediaType.TEXT_HTML, page.getBytes(UTF_8));
+    }
+
+    /** Reads Spring Security's CSRF token by reflection, as the application may not have that library. */
+    private static String csrf(ServerRequest request, String property) {
+        return request.attribute("_csrf")
+                .map(token ->
+                        HtmlUtils.htmlEscape(String.valueOf(new BeanWrapperImpl(token).getPropertyValue(property))))
+                .orElse("");
+    }
+
+    private static ServerResponse file(ServerRequest request) throws IOException {
+        ClassPathResource file = new ClassPathResource("dispatch/workers/" + request.pathVariable("file"));
+        MediaType type = MediaTypeFactory.getMediaType(file).orElseThrow();
+        return file.exists() ? answer(HttpStatus.OK, type, file.getContentAsByteArray()) : noRoute(request);
+    }
+}

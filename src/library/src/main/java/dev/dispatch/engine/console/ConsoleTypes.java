@@ -1,0 +1,31 @@
+package dev.dispatch.engine.console;
+
+import static dev.dispatch.grid.member.RecordCodec.recordType;
+
+import dev.dispatch.engine.model.MessageSelection;
+import dev.dispatch.grid.member.CompactType;
+import java.util.List;
+
+/** The Compact types of what only the console sends to rosters, and of the answers. */
+public final class ConsoleTypes {
+    private ConsoleTypes() {}
+
+    public static List<CompactType<?>> all() {
+        return List.of(
+                recordType("dispatch.find-selected-names", FindSelectedNames.class),
+                recordType("dispatch.message-selection", MessageSelection.class),
+                recordType("dispatch.retry-messages", MailCommand.Retry.class),
+                recordType("dispatch.discard-messages", MailCommand.Discard.class),
+                recordType("dispatch.find-mailbox", MailQueries.FindMailbox.class),
+                recordType("dispatch.mailbox", MailQueries.Mailbox.class),
+                recordType("dispatch.find-latest-dead-letters", MailQueries.FindLatest.class),
+                recordType("dispatch.latest-dead-letters", MailQueries.Latest.class),
+                recordType("dispatch.dead-letter-key", MailQueries.SortKey.class),
+                recordType("dispatch.find-messages", MailQueries.FindMessages.class),
+                recordType("dispatch.find-retriable", MailQueries.FindRetriable.class),
+                recordType("dispatch.messages", MailQueries.Messages.class),
+                recordType("dispatch.find-recipients", MailQueries.FindRecipients.class),
+                recordType("dispatch.recipients", MailQueries.Recipients.class),
+                recordType("dispatch.recipient", MailQueries.Recipient.class));
+    }
+}

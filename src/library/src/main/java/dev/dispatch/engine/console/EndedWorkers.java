@@ -1,0 +1,64 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds the finished and terminated workers of a kind. The store has them for as long as {@code keep-ended} says. The
+ * rosters have only the latest ones, including those that are not saved yet.
+ */
+record EndedWorkers(KindClient<?> client, Optional<WorkerStore> store) {
+    private static final Comparator<WorkerSnapshot> LATEST_FIRST =
+            Comparator.comparingLong(WorkerSnapshot::endedAt).reversed().thenComparing(WorkerSnapshot::name);
+
+    Optional<WorkerSnapshot> find(String name) {
+        int key = client.rosters().key(name);
+        return inRosters(Set.of(key), name)
+                .filter(ended -> ended.name().equals(name))
+                .findFirst()
+                .or(() -> store.flatMap(
+                        opened -> opened.reader().findEnded(client.kind().name(), key, name, since())));
+    }
+
+    /** The latest first. */
+    Roster.Slice page(PageRequest page) {
+        if (store.isPresent()) {
+            return store.get()
+                    .reader()
+                    .listEnded(client.kind().name(), page.search(), since(), page.page(), page.size());
+        }
+        Set<String> names = new HashSet<>(); // as in a store, only the latest worker of each
+        List<WorkerSnapshot> all = inRosters(client.rosters().keys(), page.search())
+                .filter(ended -> names.add(ended.name()))
+                .toList();
+        return new Roster.Slice(
+                all.size(),
+                0,
+                all.stream()
+                        .skip((long) page.page() * page.size())
+                        .limit(page.size())
+                        .toList());
+    }
+
+    private Stream<WorkerSnapshot> inRosters(Set<Integer> keys, String search) {
+        long since = since();
+        return client.rosters().query(keys, new WorkerCommand.FindRecentlyEnded(search)).values().stream()
+                .flatMap(slice -> slice.workers().stream())
+                .filter(ended -> ended.endedAt() >= since)
+                .sorted(LATEST_FIRST);
+    }
+
+    private long since() {
+        return System.currentTimeMillis() - client.kind().settings().keepEnded().toMillis();
+    }
+}

@@ -1,0 +1,94 @@
+package dev.dispatch.engine.console;
+
+import static org.springframework.http.HttpStatus.NOT_FOUND;
+
+import dev.dispatch.grid.registry.PageRequest;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.RequestPredicates;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Reads requests and writes answers without the application's message converters and error pages. */
+final class Http {
+    static final JsonMapper JSON = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .build();
+
+    private static final String CONTENT_POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; "
+            + "img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'self'";
+
+    record Problem(String title, int status, String detail, String instance) {}
+
+    private Http() {}
+
+    /** See {@link PageRequest#parameters}. */
+    static Map<String, String> parameters(ServerRequest request, String... known) {
+        return PageRequest.parameters(request.servletRequest().getQueryString(), List.of(known));
+    }
+
+    static JsonNode body(ServerRequest request, long maxBytes) throws IOException {
+        // Other sites cannot send JSON without a CORS preflight
+        if (!RequestPredicates.contentType(MediaType.APPLICATION_JSON).test(request)) {
+            throw new ResponseStatusException(
+                    HttpStatus.UNSUPPORTED_MEDIA_TYPE, "Set the Content-Type to application/json.");
+        }
+        byte[] body = request.servletRequest().getInputStream().readNBytes((int) maxBytes + 1);
+        if (body.length > maxBytes) {
+            throw new ResponseStatusException(HttpStatus.CONTENT_TOO_LARGE, "The body is too large");
+        }
+        try {
+            return Http.JSON.readTree(body);
+        } catch (JacksonException e) {
+            throw new IllegalArgumentException("The body is not valid JSON, or repeats a field", e);
+        }
+    }
+
+    /** How the API spells a constant, such as {@code gave-up}. */
+    static String text(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    static ServerResponse noRoute(ServerRequest request) {
+        return problem(request, NOT_FOUND, "There is no " + request.method() + " at this address. Check the URL.");
+    }
+
+    static ServerResponse problem(ServerRequest request, HttpStatus status, @Nullable String detail) {
+        Problem problem = new Problem(
+                status.getReasonPhrase(),
+                status.value(),
+                String.valueOf(detail),
+                request.requestPath().value());
+        return answer(status, MediaType.APPLICATION_PROBLEM_JSON, JSON.writeValueAsBytes(problem));
+    }
+
+    static ServerResponse json(Object body) {
+        return answer(HttpStatus.OK, MediaType.APPLICATION_JSON, JSON.writeValueAsBytes(body));
+    }
+
+    static ServerResponse answer(HttpStatus status, MediaType type, byte[] body) {
+        ServerResponse.BodyBuilder answer = ServerResponse.status(status)
+                .contentType(type)
+                .header("Cache-Control", "no-store")
+                .header("X-Frame-Options", "SAMEORIGIN")
+                .header("X-Content-Type-Options", "nosniff")
+                .header("Content-Security-Policy", CONTENT_POLICY);
+        if (status == HttpStatus.SERVICE_UNAVAILABLE) {
+            answer.header("Retry-After", "1");
+        }
+        return answer.build((request, response) -> {
+            response.getOutputStream().write(body);
+            return null;
+        });
+    }
+}

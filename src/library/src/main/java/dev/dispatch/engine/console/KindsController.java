@@ -1,0 +1,111 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.history.Activity;
+import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.turn.WorkerSettings;
+import dev.dispatch.grid.registry.RosterAccess;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+
+/** The API of the kinds: their counts, their last hour, and the causes of their failures. */
+record KindsController(KindLookup kinds) {
+    /**
+     * A kind with its counts.
+     *
+     * @param missingAt the instances that own a share of the workers, but lack the Worker bean
+     * @param stranded the number of workers at these instances
+     * @param gaveUp the workers that are paused because a turn has used up its attempts
+     * @param oldestMessageAt when the oldest waiting message was sent; null if none waits
+     * @param receives whether this instance has a Receiver bean for the kind
+     * @param recurring whether the workers are this instance's recurring jobs
+     */
+    record KindResource(
+            String name,
+            long workers,
+            long failing,
+            long paused,
+            long timeoutMillis,
+            long running,
+            long overdue,
+            long keepEndedMillis,
+            List<String> missingAt,
+            long stranded,
+            long gaveUp,
+            long messages,
+            @Nullable Instant oldestMessageAt,
+            long deadLetters,
+            boolean receives,
+            boolean recurring) {}
+
+    record SurveyResource(List<Activity.Minute> minutes, List<Cause> causes) {
+        record Cause(String cause, long workers, String message, String worker, Instant since, Instant lastAt) {
+            Cause(FailureGroup group) {
+                this(
+                        KindLookup.id(group.cause()),
+                        group.workers(),
+                        group.message(),
+                        group.worker(),
+                        Instant.ofEpochMilli(group.since()),
+                        Instant.ofEpochMilli(group.lastAt()));
+            }
+        }
+    }
+
+    ServerResponse list(ServerRequest request) {
+        Http.parameters(request);
+        return Http.json(kinds.all().get().values().stream().map(this::count).toList());
+    }
+
+    private KindResource count(KindClient<?> client) {
+        Map<Integer, RosterOverview> byKey = survey(client, System.currentTimeMillis());
+        Collection<RosterOverview> rosters = byKey.values();
+        Map<Integer, String> stranded = kinds.stranded().apply(client.kind().name());
+        WorkerSettings settings = client.kind().settings();
+        MailCount mail = rosters.stream().map(RosterOverview::mail).reduce(MailCount.NONE, MailCount::plus);
+        return new KindResource(
+                client.kind().name(),
+                rosters.stream().mapToLong(RosterOverview::workers).sum(),
+                rosters.stream().mapToLong(RosterOverview::failing).sum(),
+                rosters.stream().mapToLong(RosterOverview::paused).sum(),
+                settings.timeout().toMillis(),
+                rosters.stream().mapToLong(RosterOverview::running).sum(),
+                rosters.stream().mapToLong(RosterOverview::overdue).sum(),
+                settings.keepEnded().toMillis(),
+                stranded.values().stream().distinct().sorted().toList(),
+                byKey.entrySet().stream()
+                        .filter(roster -> stranded.containsKey(roster.getKey()))
+                        .mapToLong(roster -> roster.getValue().workers())
+                        .sum(),
+                rosters.stream().mapToLong(RosterOverview::gaveUp).sum(),
+                mail.waiting(),
+                mail.waiting() == 0 ? null : Instant.ofEpochMilli(mail.oldestSentAt()),
+                mail.deadLetters(),
+                client.kind().receives(),
+                client.kind().isRecurring());
+    }
+
+    ServerResponse find(ServerRequest request) {
+        Http.parameters(request);
+        long now = System.currentTimeMillis();
+        Collection<RosterOverview> rosters = survey(kinds.of(request), now).values();
+        return Http.json(new SurveyResource(
+                RosterOverview.minutes(rosters, now),
+                RosterOverview.causes(rosters).stream()
+                        .map(SurveyResource.Cause::new)
+                        .toList()));
+    }
+
+    private static Map<Integer, RosterOverview> survey(KindClient<?> client, long now) {
+        RosterAccess rosters = client.rosters();
+        return rosters.query(rosters.keys(), new WorkerCommand.FindOverview(now));
+    }
+}

@@ -1,0 +1,174 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.console.MailQueries.Latest;
+import dev.dispatch.engine.console.MailQueries.Recipient;
+import dev.dispatch.engine.console.MailQueries.Recipients;
+import dev.dispatch.engine.console.MailQueries.SortKey;
+import dev.dispatch.engine.model.MailOperations;
+import dev.dispatch.engine.model.MessageSelection;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and changes the messages of a kind across its rosters.
+ *
+ * @param storedBodies finds the bodies that rosters have left to the store
+ * @param batchSize how many messages one command may carry
+ */
+record MailClient(RosterAccess rosters, Function<List<UUID>, Map<UUID, byte[]>> storedBodies, int batchSize) {
+    private static final long BATCH_BYTES = 4 << 20;
+    private static final int MAX_BATCH_SIZE = 500;
+    private static final Logger log = LoggerFactory.getLogger(MailClient.class);
+
+    MailClient(KindClient<?> kind) {
+        this(kind.rosters(), kind::storedBodies, (int) Math.min(
+                MAX_BATCH_SIZE,
+                1 + BATCH_BYTES / kind.kind().settings().maxState().toBytes()));
+    }
+
+    /** {@code latestAt} is when the latest of all selected dead letters became one. */
+    record DeadLetters(List<Envelope> page, long total, long latestAt) {}
+
+    /** How many of the selected messages were changed, and how many were not. */
+    record Outcome(int messages, int skipped) {}
+
+    /** The latest come first. Only the bodies of this page are fetched. */
+    DeadLetters deadLetters(MessageSelection selection, int offset, int limit) {
+        Collection<Latest> parts = query(selection, new MailQueries.FindLatest(selection, offset + limit))
+                .values();
+        List<SortKey> keys = parts.stream()
+                .flatMap(part -> part.keys().stream())
+                .sorted(SortKey.LATEST_FIRST)
+                .toList();
+        Set<UUID> ids = keys.stream().skip(offset).limit(limit).map(SortKey::id).collect(Collectors.toSet());
+        return new DeadLetters(
+                ids.isEmpty() ? List.of() : fetch(selection.withIds(ids)),
+                parts.stream().mapToLong(Latest::total).sum(),
+                keys.isEmpty() ? 0 : keys.get(0).deadSince());
+    }
+
+    private List<Envelope> fetch(MessageSelection selection) {
+        List<Envelope> page = query(selection, new MailQueries.FindMessages(selection)).values().stream()
+                .flatMap(part -> part.all().stream())
+                .sorted(Comparator.comparing(SortKey::of, SortKey.LATEST_FIRST))
+                .toList();
+        try {
+            return withBodies(page);
+        } catch (WorkersUnavailableException e) {
+            log.debug("Listing dead letters without their bodies, because the store is away", e);
+            return page;
+        }
+    }
+
+    private List<Envelope> withBodies(List<Envelope> letters) {
+        Map<UUID, byte[]> bodies = storedBodies.apply(letters.stream()
+                .filter(each -> !each.message().hasBody())
+                .map(Envelope::id)
+                .toList());
+        return letters.stream()
+                .map(each -> each.withBody(
+                        bodies.getOrDefault(each.id(), each.message().body())))
+                .toList();
+    }
+
+    /** Leaves out the workers without messages. */
+    Map<String, Integer> mailboxSizes(List<String> names) {
+        return recipients(MessageSelection.waiting(names)).values().stream()
+                .flatMap(part -> part.all().stream())
+                .collect(Collectors.toMap(Recipient::name, Recipient::messages));
+    }
+
+    /**
+     * Lists the messages first, so one that fails again is not retried twice.
+     *
+     * @param initial gives the worker to create for a name that has none
+     * @param limit the size of a mailbox
+     */
+    Outcome retry(MessageSelection selection, Function<String, Optional<NewWorker>> initial, int limit) {
+        int selected = 0;
+        int retried = 0;
+        for (Map.Entry<Integer, Latest> roster : query(selection, new MailQueries.FindRetriable(selection, limit))
+                .entrySet()) {
+            List<UUID> ids = roster.getValue().keys().stream().map(SortKey::id).toList();
+            selected += roster.getValue().total();
+            for (int from = 0; from < ids.size(); from += batchSize) {
+                Set<UUID> batch = Set.copyOf(ids.subList(from, Math.min(ids.size(), from + batchSize)));
+                retried += retryBatch(roster.getKey(), selection.withIds(batch), initial, limit);
+            }
+        }
+        return new Outcome(retried, selected - retried);
+    }
+
+    private int retryBatch(int key, MessageSelection batch, Function<String, Optional<NewWorker>> initial, int limit) {
+        List<Envelope> letters = rosters.query(Set.of(key), new MailQueries.FindMessages(batch)).values().stream()
+                .flatMap(part -> part.all().stream())
+                .sorted(MailOperations.BY_ARRIVAL)
+                .toList();
+        List<Message> messages = withBodies(letters).stream()
+                .map(Envelope::message)
+                .filter(Message::hasBody)
+                .toList();
+        rosters.reserve(Math.max(
+                0,
+                messages.stream().mapToLong(each -> each.body().length).sum()
+                        - letters.stream()
+                                .mapToLong(each -> each.message().body().length)
+                                .sum()));
+        List<NewWorker> created = rosters.query(Set.of(key), new MailQueries.FindRecipients(batch)).values().stream()
+                .flatMap(part -> part.all().stream())
+                .filter(each -> !each.hasWorker())
+                .flatMap(each -> initial.apply(each.name()).stream())
+                .toList();
+        created.forEach(worker -> rosters.reserve(WorkerRoster.heapBytes(worker.name(), worker.state())));
+        return rosters.sum(Map.of(
+                key, new MailCommand.Retry(UUID.randomUUID(), messages, created, limit, System.currentTimeMillis())));
+    }
+
+    Outcome discard(MessageSelection selection) {
+        Map<Integer, MailCommand> commands = new HashMap<>();
+        int selected = 0;
+        for (Map.Entry<Integer, Recipients> roster : recipients(selection).entrySet()) {
+            List<Recipient> all = roster.getValue().all();
+            if (!all.isEmpty()) {
+                MessageSelection part =
+                        selection.withNames(all.stream().map(Recipient::name).toList());
+                commands.put(
+                        roster.getKey(), new MailCommand.Discard(UUID.randomUUID(), part, System.currentTimeMillis()));
+                selected += all.stream().mapToInt(Recipient::messages).sum();
+            }
+        }
+        int discarded = commands.isEmpty() ? 0 : rosters.sum(commands);
+        return new Outcome(discarded, Math.max(0, selected - discarded));
+    }
+
+    private Map<Integer, Recipients> recipients(MessageSelection selection) {
+        return query(selection, new MailQueries.FindRecipients(selection));
+    }
+
+    private <R> Map<Integer, R> query(MessageSelection selection, RosterQuery<R> query) {
+        WorkerSelection workers = selection.workers();
+        Set<Integer> keys = workers.search() != null
+                ? rosters.keys()
+                : workers.names().stream().map(rosters::key).collect(Collectors.toSet());
+        return keys.isEmpty() ? Map.of() : rosters.query(keys, query);
+    }
+}

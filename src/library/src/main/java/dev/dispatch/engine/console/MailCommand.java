@@ -1,0 +1,52 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.MessageSelection;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Message;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Predicate;
+
+/** An operator's change of messages. It answers how many it has changed, and is idempotent for each command id. */
+interface MailCommand extends WorkerCommand<Integer> {
+
+    record Retry(UUID command, List<Message> messages, List<NewWorker> initial, int limit, long now)
+            implements MailCommand {
+        @Override
+        public Retry at(long ownerTime) {
+            return new Retry(command, messages, initial, limit, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(command, () -> roster.mailOperations().retry(messages, initial, limit, now));
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return name -> messages.stream().anyMatch(message -> message.name().equals(name));
+        }
+    }
+
+    /** Must select by names, because a search may match other names on a backup with another JDK. */
+    record Discard(UUID command, MessageSelection selection, long now) implements MailCommand {
+        @Override
+        public Discard at(long ownerTime) {
+            return new Discard(command, selection, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            return roster.processedCommands()
+                    .once(command, () -> roster.mailOperations().discard(selection, now));
+        }
+
+        @Override
+        public Predicate<String> affectedNames() {
+            return selection.workers().selectsName();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.model.MessageSelection;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.http.HttpStatus;
+import org.springframework.util.Assert;
+import org.springframework.web.server.ResponseStatusException;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.databind.JsonNode;
+
+/** The API by which people retry and discard waiting messages and dead letters. Each change is logged. */
+record MessageActionsController(KindLookup kinds) {
+    private static final int MAX_BODY_BYTES = 4_096;
+
+    /** The fields that a body may have together, besides {@code until}. */
+    private static final Set<Set<String>> FORMS =
+            Set.of(Set.of("name", "id"), Set.of("name", "all"), Set.of("search"), Set.of("all"));
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    ServerResponse retry(ServerRequest request) throws IOException {
+        KindClient<?> client = kinds.of(request);
+        WorkerKind<?> kind = client.kind();
+        MessageSelection selection = selection(request);
+        Assert.isTrue(
+                selection.isDead() || !selection.ids().isEmpty(),
+                "Only the first message of a mailbox can be retried; set its id");
+        if (selection.isDead() && !kind.receives()) {
+            throw new ResponseStatusException(
+                    HttpStatus.UNPROCESSABLE_CONTENT,
+                    "This instance has no Receiver bean %s. Retry at an instance that has the bean"
+                            .formatted(kind.name()));
+        }
+        MailClient mail = new MailClient(client);
+        return audited(
+                request,
+                "retried",
+                selection,
+                () -> mail.retry(
+                        selection,
+                        name -> initialWorker(kind, name),
+                        kind.settings().maxMessages()));
+    }
+
+    ServerResponse discard(ServerRequest request) throws IOException {
+        MailClient mail = new MailClient(kinds.of(request));
+        MessageSelection selection = selection(request);
+        return audited(request, "discarded", selection, () -> mail.discard(selection));
+    }
+
+    /** A name that the application cannot create must not block the retry of the others. */
+    private static Optional<NewWorker> initialWorker(WorkerKind<?> kind, String name) {
+        try {
+            return Optional.ofNullable(kind.initialWorker(name, System.currentTimeMillis()));
+        } catch (RuntimeException e) {
+            log.warn("Could not create {} ({}), so its dead letters stay: {}", name, kind.name(), e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private static ServerResponse audited(
+            ServerRequest request, String done, MessageSelection selection, Supplier<MailClient.Outcome> change) {
+        String subject = "the %s of %s: %s%s"
+                .formatted(
+                        selection.isDead() ? "dead letters" : "messages",
+                        request.pathVariable("kind"),
+                        AuditLog.describe(selection.workers()),
+                        selection.ids().isEmpty() ? "" : " " + selection.ids());
+        try {
+            MailClient.Outcome outcome = change.get();
+            AuditLog.log(request, "%s %d of %s".formatted(done, outcome.messages(), subject));
+            return Http.json(outcome);
+        } catch (WorkersUnavailableException e) {
+            AuditLog.log(request, "may have %s some of %s".formatted(done, subject));
+            throw e;
+        }
+    }
+
+    private static MessageSelection selection(ServerRequest request) throws IOException {
+        Http.parameters(request);
+        JsonNode body = Http.body(request, MAX_BODY_BYTES);
+        String search = PageRequest.search(body.path("search").stringValue(""));
+        Assert.isTrue(
+                hasKnownForm(body) && body.has("search") != search.isEmpty(),
+                "The body must be one of {\"name\": \"…\", \"id\": \"…\"}, {\"name\": \"…\", \"all\": true}, {\"search\": \"…\"} and {\"all\": true}; each can have until");
+        boolean isDead = request.pathVariable("list").equals("dead-letters");
+        Assert.isTrue(isDead || body.has("name"), "The body must have the name of the worker whose messages wait");
+        return new MessageSelection(
+                isDead,
+                body.has("name")
+                        ? WorkerSelection.named(
+                                List.of(WorkerName.withSpaces(body.get("name").stringValue())))
+                        : WorkerSelection.matching(search),
+                body.has("id") ? Set.of(id(body.get("id").stringValue())) : Set.of(),
+                body.has("until") ? until(body.get("until").stringValue()) : Long.MAX_VALUE);
+    }
+
+    private static boolean hasKnownForm(JsonNode body) {
+        Set<String> fields = new HashSet<>(body.propertyNames());
+        boolean hasRightTypes = fields.stream()
+                .allMatch(field -> field.equals("all")
+                        ? body.get(field).booleanValue(false)
+                        : body.get(field).isString());
+        fields.remove("until");
+        return hasRightTypes && FORMS.contains(fields);
+    }
+
+    private static UUID id(String text) {
+        try {
+            return UUID.fromString(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("id must be that of a message, not '" + text + "'", e);
+        }
+    }
+
+    private static long until(String text) {
+        try {
+            return Instant.parse(text).toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw new IllegalArgumentException(
+                    "until must be a time such as 2030-01-31T12:00:00Z, not '" + text + "'", e);
+        }
+    }
+}

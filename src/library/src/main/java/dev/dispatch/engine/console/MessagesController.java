@@ -1,0 +1,85 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.console.MessageResource.Status;
+import dev.dispatch.engine.model.MessageSelection;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSelection;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+
+/** The API that lists the mailbox of a worker, and the dead letters of a worker or a kind. */
+record MessagesController(KindLookup kinds) {
+    /** Each roster sends the sort keys of all pages up to the requested one, so the depth has a limit. */
+    private static final int MAX_DEAD_LETTERS = 10_000;
+
+    /** An action with this {@code until} spares the messages that join the list later. It is null if the list is empty. */
+    record PageResource(
+            List<MessageResource> content,
+            PageMetadata page,
+            @Nullable Instant until) {}
+
+    ServerResponse mailbox(ServerRequest request) {
+        KindClient<?> kind = kinds.of(request);
+        Map<String, String> parameters = KindLookup.withName(request, "page", "size");
+        PageRequest page = page(parameters);
+        String name = WorkerName.withSpaces(Objects.requireNonNull(parameters.get("name")));
+        int key = kind.rosters().key(name);
+        MailQueries.Mailbox mailbox = kind.rosters()
+                .query(Set.of(key), new MailQueries.FindMailbox(name, page.page() * page.size(), page.size()))
+                .get(key);
+        if (mailbox == null || mailbox.worker() == null) {
+            return json(List.of(), page, 0, 0);
+        }
+        boolean isStranded = kinds.stranded().apply(kind.kind().name()).containsKey(key);
+        List<MessageResource> content = new ArrayList<>();
+        for (Envelope message : mailbox.messages()) {
+            Status status = page.page() == 0 && content.isEmpty()
+                    ? Status.ofFirst(message, WorkerEntry.of(mailbox.worker()), isStranded, System.currentTimeMillis())
+                    : Status.QUEUED;
+            content.add(MessageResource.of(message, status));
+        }
+        return json(content, page, mailbox.total(), mailbox.lastSentAt());
+    }
+
+    ServerResponse deadLetters(ServerRequest request) {
+        KindClient<?> kind = kinds.of(request);
+        Map<String, String> parameters = Http.parameters(request, "name", "page", "search", "size");
+        PageRequest page = page(parameters);
+        String name = parameters.get("name");
+        Assert.isTrue(name == null || !parameters.containsKey("search"), "Set name or search, but not both");
+        int offset = page.page() * page.size();
+        Assert.isTrue(
+                offset < MAX_DEAD_LETTERS,
+                "Only the latest " + MAX_DEAD_LETTERS + " dead letters are listed. Find others by name or search");
+        WorkerSelection workers = name == null
+                ? WorkerSelection.matching(page.search())
+                : WorkerSelection.named(List.of(WorkerName.withSpaces(name)));
+        MailClient.DeadLetters found =
+                new MailClient(kind).deadLetters(MessageSelection.deadLetters(workers), offset, page.size());
+        List<MessageResource> content = found.page().stream()
+                .map(each -> MessageResource.of(each, Status.DEAD))
+                .toList();
+        return json(content, page, found.total(), found.latestAt());
+    }
+
+    private static PageRequest page(Map<String, String> parameters) {
+        return PageRequest.of(parameters, WorkerEntry.SORT_KEYS, "Messages");
+    }
+
+    private static ServerResponse json(List<MessageResource> content, PageRequest page, long total, long until) {
+        return Http.json(new PageResource(
+                content, PageMetadata.of(page, total), total == 0 ? null : Instant.ofEpochMilli(until)));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.dispatch.engine.console;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the page of a worker shows besides its row in a list.
+ *
+ * @param schedule in words; null if the worker has ended, or is {@code unreadable}
+ * @param unreadable why the application cannot read or schedule the state
+ * @param stateText the state as a string, in which no parser rounds a number
+ * @param revision changes with the state
+ * @param stackTrace of the last failure; null if none is kept
+ * @param attempts the latest first
+ */
+record WorkerDetails(
+        @JsonUnwrapped WorkerResource summary,
+        @Nullable String schedule,
+        @Nullable String unreadable,
+        String stateText,
+        String revision,
+        @Nullable String stackTrace,
+        List<Attempt> attempts) {
+    /** See {@link History}. */
+    record Attempt(
+            Instant at,
+            int durationMillis,
+            String host,
+            String outcome,
+            int count,
+            @Nullable String message,
+            @Nullable String traceId,
+            @Nullable String traceUrl) {
+        static Attempt of(History line, @Nullable String traceUrl) {
+            String trace = line.trace();
+            return new Attempt(
+                    Instant.ofEpochMilli(line.at()),
+                    line.tookMillis(),
+                    line.host(),
+                    Http.text(line.outcome()),
+                    line.count(),
+                    line.message(),
+                    trace,
+                    trace == null || traceUrl == null
+                            ? null
+                            : traceUrl.replace(
+                                    ConsoleRoutes.TRACE_ID, URLEncoder.encode(trace, StandardCharsets.UTF_8)));
+        }
+    }
+
+    static WorkerDetails of(
+            WorkerResource summary, WorkerSnapshot worker, KindClient<?> kind, @Nullable String traceUrl) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        String schedule = null;
+        String unreadable = null;
+        try {
+            schedule = worker.isAlive() ? kind.kind().describeSchedule(worker) : null;
+        } catch (RuntimeException e) {
+            unreadable = Objects.requireNonNullElseGet(e.getMessage(), e::toString);
+        }
+        return new WorkerDetails(
+                summary,
+                schedule,
+                unreadable,
+                new String(entry.state(), StandardCharsets.UTF_8),
+                revision(worker),
+                entry.failure() == null ? null : kind.stackTrace(entry.failure().cause()),
+                History.lines(entry.history())
+                        .map(line -> Attempt.of(line, traceUrl))
+                        .toList());
+    }
+
+    /** A hash of the state. {@link WorkerEntry#revision} would not do, because each failed attempt changes it. */
+    static String revision(WorkerSnapshot worker) {
+        return KindLookup.id(worker.enlistedAt()
+                ^ UUID.nameUUIDFromBytes(WorkerEntry.of(worker).state()).getLeastSignificantBits());
+    }
+}

@@ -1,0 +1,136 @@
+package dev.dispatch.engine.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonRawValue;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.turn.WorkerKind;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A worker.
+ *
+ * @param failures the failed attempts of the present turn
+ * @param lastFailure outlasts a success
+ * @param gaveUp whether the worker is paused because its turn has used up its attempts
+ * @param messages how many are in the mailbox
+ * @param receiving the type of the message that the running attempt handles; else null
+ * @param job null unless the worker is a living recurring job
+ */
+record WorkerResource(
+        String name,
+        @JsonRawValue String state,
+        @Nullable String instance,
+        Instant enlistedAt,
+        @Nullable Instant nextTurnAt,
+        @Nullable Instant runningSince,
+        boolean paused,
+        int failures,
+        @Nullable Outcome lastOutcome,
+        @Nullable Failure lastFailure,
+        @Nullable String host,
+        int turns,
+        @Nullable End ended,
+        boolean gaveUp,
+        int messages,
+        @Nullable String receiving,
+        @Nullable Job job) {
+    record Outcome(boolean succeeded, long durationMillis) {}
+
+    record Failure(Instant at, String message, String cause) {}
+
+    /** {@code how} is null in a row of an earlier version. */
+    record End(Instant at, @Nullable String how) {}
+
+    /** {@code schedule} is in words, or says why this instance does not know it. */
+    record Job(String schedule, long timeoutMillis) {
+        static Job of(WorkerKind<?> kind, WorkerSnapshot worker) {
+            long timeoutMillis = kind.settingsOf(worker.name()).timeout().toMillis();
+            try {
+                return new Job(kind.describeSchedule(worker), timeoutMillis);
+            } catch (RuntimeException e) {
+                return new Job(Objects.requireNonNullElseGet(e.getMessage(), e::toString), timeoutMillis);
+            }
+        }
+    }
+
+    /** The released alias of {@code instance}. */
+    @JsonProperty
+    @Nullable
+    String center() {
+        return instance;
+    }
+
+    static WorkerResource ofEnded(WorkerSnapshot worker) {
+        return of(worker, null, null, 0, null);
+    }
+
+    static WorkerResource of(
+            WorkerSnapshot worker, @Nullable String instance, @Nullable String host, int messages, @Nullable Job job) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        WorkerEntry.Attempt attempt = worker.isAlive() ? entry.attempt() : null;
+        WorkerEntry.Failure failure = entry.failure();
+        long next = worker.isAlive() ? worker.nextTurnAt() : Roster.NEVER;
+        String how =
+                worker.cause() == null ? null : worker.cause() == Tombstone.Cause.FALLEN ? "finished" : "terminated";
+        boolean hasOutcome = entry.isFailing() || entry.lastDueAt() != WorkerEntry.NO_TURN;
+        return new WorkerResource(
+                worker.name(),
+                new String(entry.state(), UTF_8),
+                instance,
+                Instant.ofEpochMilli(worker.enlistedAt()),
+                next == Roster.NEVER ? null : Instant.ofEpochMilli(next),
+                attempt == null ? null : Instant.ofEpochMilli(attempt.since()),
+                entry.paused(),
+                entry.failedAttempts(),
+                hasOutcome ? lastOutcome(entry) : null,
+                failure == null
+                        ? null
+                        : new Failure(
+                                Instant.ofEpochMilli(failure.at()), failure.message(), KindLookup.id(failure.cause())),
+                host,
+                worker.turns(),
+                worker.isAlive() ? null : new End(Instant.ofEpochMilli(worker.endedAt()), how),
+                worker.isAlive() && entry.hasGivenUp(),
+                messages,
+                attempt == null || attempt.message() == null
+                        ? null
+                        : attempt.message().message().type(),
+                job);
+    }
+
+    /** Prefers the duration in the history, because the one in the entry may be that of a later message. */
+    private static Outcome lastOutcome(WorkerEntry entry) {
+        boolean succeeded = !entry.isFailing() && !hasSkippedTurn(entry);
+        return new Outcome(
+                succeeded,
+                History.lines(entry.history())
+                        .filter(line -> succeeded
+                                ? line.message() == null && line.outcome() != History.Outcome.LOST
+                                : isFailedTurn(line, entry))
+                        .mapToInt(History::tookMillis)
+                        .findFirst()
+                        .orElse(entry.tookMillis()));
+    }
+
+    /** Leaves out the messages that have failed after the last failed turn. */
+    private static boolean isFailedTurn(History line, WorkerEntry entry) {
+        return line.outcome() == History.Outcome.FAILED
+                && entry.failure() != null
+                && line.at() <= entry.failure().at();
+    }
+
+    /** Whether the last turn has ended with a failure. A recurring job that gives up is not failing, because it waits for its next turn. */
+    private static boolean hasSkippedTurn(WorkerEntry entry) {
+        WorkerEntry.Failure failure = entry.failure();
+        History last = entry.history();
+        return failure != null && failure.dueAt() == entry.lastDueAt() && last != null && isFailedTurn(last, entry);
+    }
+}

@@ -1,0 +1,91 @@
+package dev.dispatch.engine.console;
+
+import dev.dispatch.engine.call.KindClient;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.PageRequest;
+import dev.dispatch.grid.registry.WorkerPage;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.Assert;
+import org.springframework.web.servlet.function.ServerRequest;
+import org.springframework.web.servlet.function.ServerResponse;
+
+/**
+ * The API that lists and finds the workers of a kind.
+ *
+ * @param traceUrl see {@link ConsoleRoutes}
+ */
+record WorkersController(
+        KindLookup kinds,
+        Supplier<Optional<WorkerStore>> store,
+        Supplier<Instances> instances,
+        @Nullable String traceUrl) {
+    record PageResource(List<WorkerResource> content, PageMetadata page) {}
+
+    ServerResponse list(ServerRequest request) {
+        KindClient<?> kind = kinds.of(request);
+        Map<String, String> parameters =
+                Http.parameters(request, "page", "search", "size", "sort", "status", "cause", "state");
+        String state = parameters.getOrDefault("state", "");
+        PageRequest page = PageRequest.of(parameters, WorkerEntry.SORT_KEYS, "Workers");
+        if ("ended".equals(parameters.get("status"))) {
+            Assert.isTrue(
+                    !parameters.containsKey("sort") && !parameters.containsKey("cause"),
+                    "Ended workers have no sort and no cause; the latest come first");
+            Assert.isTrue(state.isEmpty(), "Only living workers can be searched by state");
+            Roster.Slice ended = new EndedWorkers(kind, store.get()).page(page);
+            return json(
+                    page, ended.workers().stream().map(WorkerResource::ofEnded).toList(), ended.matching());
+        }
+        WorkerPage living =
+                kind.page(page, KindLookup.filter(parameters.get("status"), parameters.get("cause"), state));
+        return json(page, resources(kind, living.content()), living.totalElements());
+    }
+
+    private static ServerResponse json(PageRequest page, List<WorkerResource> workers, long total) {
+        return Http.json(new PageResource(workers, PageMetadata.of(page, total)));
+    }
+
+    /**
+     * Finds a worker. An ended worker is found only with {@code ended=true}, because scripts rely on a 404 to detect
+     * the end.
+     */
+    ServerResponse find(ServerRequest request) {
+        KindClient<?> kind = kinds.of(request);
+        Map<String, String> parameters = KindLookup.withName(request, "ended");
+        String ended = parameters.getOrDefault("ended", "false");
+        Assert.isTrue(ended.matches("true|false"), "ended must be true or false, not '" + ended + "'");
+        String given = Objects.requireNonNull(parameters.get("name"));
+        String name = WorkerName.withSpaces(given);
+        WorkerSnapshot worker = Optional.ofNullable(kind.rosters().lookUp(name).worker())
+                .or(() -> ended.equals("true") ? new EndedWorkers(kind, store.get()).find(name) : Optional.empty())
+                .orElseThrow(() -> KindLookup.noWorker(given));
+        WorkerResource summary = worker.isAlive()
+                ? resources(kind, List.of(kind.rosters().locate(worker))).get(0)
+                : WorkerResource.ofEnded(worker);
+        return Http.json(WorkerDetails.of(summary, worker, kind, traceUrl));
+    }
+
+    private List<WorkerResource> resources(KindClient<?> kind, List<LocatedWorker> workers) {
+        List<String> names = workers.stream().map(each -> each.worker().name()).toList();
+        Map<String, Integer> messages = new MailClient(kind).mailboxSizes(names);
+        return workers.stream()
+                .map(each -> WorkerResource.of(
+                        each.worker(),
+                        each.instance(),
+                        instances.get().hostOf(each.instance()),
+                        messages.getOrDefault(each.worker().name(), 0),
+                        kind.kind().isRecurring() ? WorkerResource.Job.of(kind.kind(), each.worker()) : null))
+                .toList();
+    }
+}

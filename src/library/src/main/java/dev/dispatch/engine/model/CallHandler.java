@@ -1,0 +1,186 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerLifecycle.Event;
+import dev.dispatch.engine.model.WorkerRoster.Control;
+import dev.dispatch.engine.model.WorkerRoster.UpdateResult;
+import dev.dispatch.grid.roster.NameIndex;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSelection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes the calls of an application on a roster. It deduplicates repeated commands, and decides whether a call or a turn
+ * comes first. The methods of the same names in {@link WorkerRoster} describe the calls.
+ */
+final class CallHandler {
+    /** When an update and a turn compete for a worker, one gives way to the other for this time. */
+    private static final long YIELD_MILLIS = 1_000;
+
+    private final Roster roster;
+    private final EntryColumns workers;
+    private final WorkerLifecycle lifecycle;
+    private final ChangeTracker changes;
+    private final DueTurns dueTurns;
+    private final MessageHandler messages;
+    private final RosterStatistics statistics;
+    private final TurnLoopNotifier home;
+
+    CallHandler(
+            Roster roster,
+            EntryColumns workers,
+            WorkerLifecycle lifecycle,
+            ChangeTracker changes,
+            DueTurns dueTurns,
+            MessageHandler messages,
+            RosterStatistics statistics,
+            TurnLoopNotifier home) {
+        this.roster = roster;
+        this.workers = workers;
+        this.lifecycle = lifecycle;
+        this.changes = changes;
+        this.dueTurns = dueTurns;
+        this.messages = messages;
+        this.statistics = statistics;
+        this.home = home;
+    }
+
+    int runAwaited(IntSupplier command) {
+        try {
+            return changes.runAwaited(command);
+        } finally {
+            home.stopDeferring();
+        }
+    }
+
+    int enlist(UUID command, NewWorkers batch, long now) {
+        Map<String, NewWorker> byName = new LinkedHashMap<>();
+        batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
+        deferWakeUp(now);
+        byName.keySet().forEach(messages::keepWorker);
+        return roster.enlistAbsent(
+                command,
+                byName.keySet(),
+                now,
+                (name, enlistedAt) -> lifecycle.enlist(Objects.requireNonNull(byName.get(name)), enlistedAt, now));
+    }
+
+    UpdateResult update(
+            UUID command,
+            String name,
+            long enlistedAt,
+            long revision,
+            byte[] state,
+            boolean isEqual,
+            Deadline next,
+            long now) {
+        UpdateResult answer = checkUpdate(command, name, enlistedAt, revision, now);
+        if (answer != null) {
+            return answer;
+        }
+        int slot = workers.find(name);
+        WorkerEntry entry = workers.entry(slot);
+        deferWakeUp(now);
+        statistics.recordWaitIfOverdue(slot, now);
+        lifecycle.update(slot, entry, state, isEqual, next, now);
+        messages.keepWorker(name);
+        return remember(command, UpdateResult.MADE);
+    }
+
+    UpdateResult refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
+        UpdateResult answer = checkUpdate(command, name, enlistedAt, revision, now);
+        return answer != null ? answer : remember(command, UpdateResult.OUTDATED);
+    }
+
+    /** Answers an update that is a duplicate or has a conflict. Returns null if the update can be made. */
+    private @Nullable UpdateResult checkUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
+        Integer earlierAnswer = roster.processedCommands().answerTo(command);
+        if (earlierAnswer != null) {
+            return UpdateResult.values()[earlierAnswer];
+        }
+        int slot = workers.find(name);
+        if (slot == NameIndex.ABSENT || workers.enlistedAt[slot] != enlistedAt) {
+            return UpdateResult.OUTDATED;
+        }
+        WorkerEntry entry = workers.entry(slot);
+        if (!Event.UPDATE.isAllowedFor(entry)) {
+            holdForUpdate(slot, entry, now);
+            // The refusal is remembered, because an abandoned attempt keeps the revision. A duplicate of this
+            // command would then succeed, while its caller retries with a new command
+            return remember(command, UpdateResult.BUSY);
+        }
+        if (entry.revision() != revision) {
+            // A flood of conflicting updates must not starve a turn or a message that is overdue
+            if (workers.turnOrMessageAt(slot) >= now - YIELD_MILLIS) {
+                holdForUpdate(slot, entry, now);
+            }
+            return UpdateResult.OUTDATED;
+        }
+        if (dueTurns.wasBlockedByCall(name, now, YIELD_MILLIS)) {
+            // The turn comes first, or it would wait for one save after the other
+            return remember(command, UpdateResult.OUTDATED);
+        }
+        return null;
+    }
+
+    int reschedule(List<NewDeadline> deadlines) {
+        int rescheduled = 0;
+        for (NewDeadline deadline : deadlines) {
+            int slot = workers.find(deadline.name());
+            WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);
+            if (entry != null && Event.RESCHEDULE.isAllowedFor(entry) && entry.revision() == deadline.revision()) {
+                lifecycle.reschedule(slot, entry, deadline.next());
+                rescheduled++;
+            }
+        }
+        return rescheduled;
+    }
+
+    int control(UUID command, WorkerSelection selection, Control action, long now) {
+        Integer earlierAnswer = roster.processedCommands().answerTo(command);
+        if (earlierAnswer != null) {
+            return earlierAnswer;
+        }
+        int changed = 0;
+        for (int slot : selection.slots(workers)) {
+            WorkerEntry entry = workers.entry(slot);
+            if (action == Control.RUN && !Event.RUN_NOW.isAllowedFor(entry)) {
+                continue;
+            }
+            statistics.recordWaitIfOverdue(slot, now);
+            switch (action) {
+                case RUN -> lifecycle.runNow(slot, entry, now);
+                case RESUME -> lifecycle.resume(slot, entry, now);
+                case PAUSE -> {
+                    lifecycle.pause(slot, entry, now);
+                    home.withdraw(entry.attempt());
+                }
+            }
+            changed++;
+        }
+        return roster.processedCommands().record(command, changed);
+    }
+
+    /** Delays the next attempt, so that the caller of a refused update can retry before it. */
+    private void holdForUpdate(int slot, WorkerEntry entry, long now) {
+        lifecycle.hold(slot, entry, entry.holds().forUpdate(now + YIELD_MILLIS));
+    }
+
+    /** Spares the home a useless exchange. If the caller waits for the store, the turn cannot begin before the save. */
+    private void deferWakeUp(long now) {
+        if (changes.isCallerWaiting()) {
+            home.deferUntil(now + DueTurns.SAVE_RECHECK_MILLIS);
+        }
+    }
+
+    private UpdateResult remember(UUID command, UpdateResult answer) {
+        roster.processedCommands().record(command, answer.ordinal());
+        return answer;
+    }
+}

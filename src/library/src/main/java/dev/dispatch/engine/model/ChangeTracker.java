@@ -1,0 +1,185 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.MailChange;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.Objects;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the changes of workers in the {@link SaveLog}, if the roster has a store. Every change moves the mark. This class
+ * decides whether a change is also queued for the next save, or deferred because its worker takes turns often.
+ */
+final class ChangeTracker {
+    /** For so long after a crash has taken all replicas, the store gets each attempt. It counts from the first request for turns. */
+    private static final long RECORDING_MILLIS = 30_000;
+
+    private final EntryColumns workers;
+    private final @Nullable SaveLog log;
+
+    /** True only while a command runs whose caller waits for the store. */
+    private boolean isCallerWaiting;
+
+    /** In the time of the cluster; 0 if the recording is over, and {@link Roster#NEVER} until its time begins to count. */
+    long recordsUntil;
+
+    ChangeTracker(EntryColumns workers, @Nullable SaveLog log) {
+        this.workers = workers;
+        this.log = log;
+    }
+
+    /** Must only be called if the roster has a store. */
+    SaveLog log() {
+        return Objects.requireNonNull(log);
+    }
+
+    /** Runs a command whose caller waits for the store. */
+    int runAwaited(IntSupplier command) {
+        isCallerWaiting = true;
+        try {
+            // Even a command without a change needs a save, which proves that no stale replica has answered
+            log().requireSave();
+            return command.getAsInt();
+        } finally {
+            isCallerWaiting = false;
+        }
+    }
+
+    boolean isCallerWaiting() {
+        return isCallerWaiting;
+    }
+
+    /** Records a change, and queues the worker for the next save. */
+    void save(int slot) {
+        workers.deferred.clear(slot);
+        if (log != null) {
+            log.advance(fingerprint(slot));
+            log.queue(workers.name[slot], null, false);
+        }
+    }
+
+    /** Records a change that the store gets with a later change of the worker, or after {@link #queueDeferred}. */
+    void saveLater(int slot) {
+        workers.deferred.set(slot);
+        if (log != null) {
+            log.advance(fingerprint(slot));
+        }
+    }
+
+    void queueDeferred() {
+        workers.deferred.stream().forEach(slot -> log().queue(workers.name[slot], null, false));
+        workers.deferred.clear();
+    }
+
+    /** Whether the store must have an attempt of this worker before it begins; see {@link CrashSuspicion}. */
+    boolean recordsAttemptsOf(WorkerEntry entry) {
+        return log != null && (recordsUntil != 0 || entry.crashes() > 0);
+    }
+
+    void onRequestForTurns(long clusterTime) {
+        recordsUntil = clusterTime > recordsUntil ? 0 : Math.min(recordsUntil, clusterTime + RECORDING_MILLIS);
+    }
+
+    /**
+     * Records the result of an attempt. It is deferred if the next attempt is due in the same save period.
+     *
+     * @param before the entry while the attempt was running
+     * @param mustSave true if the result must not be deferred
+     */
+    void attemptEnded(int slot, WorkerEntry before, boolean mustSave) {
+        if (mustSave
+                || before.paused()
+                || recordsAttemptsOf(before)
+                || savePeriod(slot, before.runningAttempt().dueAt()) != savePeriod(slot, workers.nextTurnAt[slot])) {
+            save(slot);
+        } else {
+            saveLater(slot);
+        }
+    }
+
+    /** Records an update. If its caller waits for the store, the next turn waits too. */
+    void stateReplaced(int slot) {
+        save(slot);
+        if (isCallerWaiting) {
+            log().queue(workers.name[slot], null, true);
+        }
+    }
+
+    /** Records a new worker. If its caller waits for the store, the first turn waits too. */
+    void enlisted(String name) {
+        if (log != null) {
+            log.trim(workers.size());
+            log.advance(fingerprint(workers.find(name)));
+            log.queue(name, null, isCallerWaiting);
+        }
+    }
+
+    void ended(WorkerSnapshot worker) {
+        if (log != null) {
+            log.trim(workers.size());
+            log.advance(worker.endedAt());
+            log.queue(worker.name(), worker, false);
+        }
+    }
+
+    boolean hasStore() {
+        return log != null;
+    }
+
+    /** Records a new message. If its sender waits for the store, the message waits too. */
+    void messageArrived(Envelope envelope) {
+        if (log != null) {
+            log.queueArrival(envelope, isCallerWaiting);
+        }
+    }
+
+    void mailChanged(MailChange change) {
+        if (log != null) {
+            log.queue(change);
+        }
+    }
+
+    /** Null unless the store lacks the arrival of this message. */
+    UnsavedMail.@Nullable Change unsavedArrival(Envelope envelope) {
+        UnsavedMail.Change change = log == null ? null : log.mail().find(envelope.identity());
+        return change != null && change.arrival() > log().storedMark().number() ? change : null;
+    }
+
+    /** See {@link SaveLog#isComparedIn}; true without a store. */
+    boolean isComparedIn(long epoch) {
+        return log == null || log.isComparedIn(epoch);
+    }
+
+    /** See {@link SaveLog#isAwaited}; false without a store. */
+    boolean isAwaited(String name) {
+        return log != null && log.isAwaited(name);
+    }
+
+    /** See {@link SaveLog#isUnsaved}; false without a store. */
+    boolean isUnsaved(String name) {
+        return log != null && log.isUnsaved(name);
+    }
+
+    /** See {@link UnsavedMail#isBehindWith}; false without a store. */
+    boolean isBehindWith(String name) {
+        return log != null && log.mail().isBehindWith(name);
+    }
+
+    SaveLog.@Nullable Snapshot snapshot() {
+        return log == null ? null : log.snapshot();
+    }
+
+    private long fingerprint(int slot) {
+        return Mark.mix(
+                Mark.mix(workers.entry(slot).fingerprint(), workers.nextTurnAt[slot]), workers.name[slot].hashCode());
+    }
+
+    /** The number of the save period at some time. Each worker has its own offset, which spreads the writes evenly. */
+    private long savePeriod(int slot, long time) {
+        long length = WorkerRoster.SAVE_PERIOD_MILLIS;
+        long offset = workers.enlistedAt[slot] + workers.name[slot].hashCode() * 0x9E3779B97F4A7C15L;
+        return Math.floorDiv(time - Math.floorMod(offset, length), length);
+    }
+}

@@ -1,0 +1,59 @@
+package dev.dispatch.engine.model;
+
+import org.jspecify.annotations.Nullable;
+
+/** Running totals over the entries of a roster, so that metrics and the heap budget need no scan. */
+final class EntryCounts {
+
+    private int failing;
+    private int paused;
+    private int gaveUp;
+    private int withFailure;
+    private long contentBytes;
+
+    /** {@code unpacked} is null for a packed worker, which is not paused and has never failed. */
+    void add(byte[] state, @Nullable WorkerEntry unpacked) {
+        change(1, state, unpacked);
+    }
+
+    /** Undoes {@link #add}. */
+    void remove(byte[] state, @Nullable WorkerEntry unpacked) {
+        change(-1, state, unpacked);
+    }
+
+    private void change(int sign, byte[] state, @Nullable WorkerEntry entry) {
+        contentBytes += (long) sign * state.length;
+        if (entry == null) {
+            return;
+        }
+        paused += entry.paused() ? sign : 0;
+        if (entry.failure() != null) {
+            withFailure += sign;
+            contentBytes += (long) sign * entry.failure().message().length();
+            failing += entry.isFailing() ? sign : 0;
+            gaveUp += entry.hasGivenUp() ? sign : 0;
+        }
+    }
+
+    int failing() {
+        return failing;
+    }
+
+    int paused() {
+        return paused;
+    }
+
+    int gaveUp() {
+        return gaveUp;
+    }
+
+    /** The workers that have a last failure, even if they have recovered. */
+    int withFailure() {
+        return withFailure;
+    }
+
+    /** The length of all states and all messages of failures. */
+    long contentBytes() {
+        return contentBytes;
+    }
+}

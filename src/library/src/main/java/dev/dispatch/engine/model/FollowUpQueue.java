@@ -1,0 +1,96 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.grid.roster.Roster;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The follow-ups that the turns of a roster without a store have made, until their targets have confirmed them. */
+public final class FollowUpQueue {
+
+    /** The home hears of old follow-ups at this interval, because an answer can get lost. */
+    private static final long REMINDER_MILLIS = 1_000;
+
+    private record Target(String kind, String name) {
+
+        static Target of(FollowUp followUp) {
+            return new Target(followUp.row().roster().kind(), followUp.row().name());
+        }
+    }
+
+    private final Map<UUID, FollowUp> byId = new LinkedHashMap<>();
+    private final Map<Target, Deque<FollowUp>> byTarget = new LinkedHashMap<>();
+    private final Map<Target, Integer> terminations = new HashMap<>();
+
+    /** Not replicated, so no change of the roster may depend on it. */
+    private long reportAt = Long.MIN_VALUE;
+
+    FollowUpQueue() {}
+
+    void add(FollowUp followUp) {
+        if (byId.putIfAbsent(followUp.id(), followUp) == null) {
+            byTarget.computeIfAbsent(Target.of(followUp), target -> new ArrayDeque<>(2))
+                    .add(followUp);
+            countTermination(followUp, 1);
+            reportAt = Long.MIN_VALUE;
+        }
+    }
+
+    /** Idempotent. */
+    public void remove(UUID id) {
+        FollowUp followUp = byId.remove(id);
+        if (followUp != null) {
+            Deque<FollowUp> queue = Objects.requireNonNull(byTarget.get(Target.of(followUp)));
+            queue.removeFirstOccurrence(followUp);
+            if (queue.isEmpty()) {
+                byTarget.remove(Target.of(followUp));
+            }
+            countTermination(followUp, -1);
+        }
+    }
+
+    private void countTermination(FollowUp followUp, int change) {
+        if (followUp.row().operation() == OutboxRow.Operation.TERMINATE) {
+            terminations.merge(Target.of(followUp), change, Integer::sum);
+            terminations.remove(Target.of(followUp), 0);
+        }
+    }
+
+    public @Nullable FollowUp find(UUID id) {
+        return byId.get(id);
+    }
+
+    /** The first follow-ups for each target, in their order. */
+    public Stream<List<FollowUp>> firstOfEachTarget(int limit) {
+        return byTarget.values().stream()
+                .map(queue -> queue.stream().limit(limit).toList());
+    }
+
+    /** Whether any waiting follow-up terminates the target of this one. */
+    public boolean endsTargetOf(FollowUp followUp) {
+        return terminations.containsKey(Target.of(followUp));
+    }
+
+    public Stream<FollowUp> all() {
+        return byId.values().stream();
+    }
+
+    /** Whether the answer to an exchange at this time should tell the home of follow-ups. */
+    boolean report(long now) {
+        boolean isDue =
+                !byId.isEmpty() && (now >= reportAt || now + REMINDER_MILLIS < reportAt); // the clock may step back
+        reportAt = isDue ? now + REMINDER_MILLIS : reportAt;
+        return isDue;
+    }
+
+    long nextReportAt() {
+        return byId.isEmpty() ? Roster.NEVER : Math.max(0, reportAt);
+    }
+}

@@ -1,0 +1,577 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.MailChange;
+import dev.dispatch.engine.model.mailbox.Mailboxes;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.mailbox.Replies;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.mailbox.UsedKeys;
+import dev.dispatch.grid.roster.NameIndex;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for the messages of a roster. A message waits in the mailbox of its worker, {@link DueTurns} hands it out like a turn, and {@link
+ * #endAttempt} removes it. The new state, the removal, the idempotency key and the follow-ups are one change, which one transaction saves.
+ *
+ * <p>Only a living worker has a mailbox. A message that cannot be handled becomes a dead letter, so none is dropped silently.
+ * A repeat for an absent worker is {@linkplain #dropRepeat dropped} before it can create a worker, or count as a dead letter.
+ */
+public final class MessageHandler {
+    public static final String TERMINATED = "The worker was terminated";
+
+    /** Expired keys and replies wait this long for an exchange that is due anyway. */
+    private static final long CLEANUP_DELAY_MILLIS = 5_000;
+
+    /** The estimated heap for an unsaved change, without the content of a follow-up. */
+    private static final long CHANGE_BYTES = 300;
+
+    /** The answer to a send. {@link #ACCEPTED} comes last, because a merge keeps the highest answer to a command. */
+    public enum SendResult {
+        NO_WORKER,
+        FULL,
+        ACCEPTED
+    }
+
+    /** A copy for another replica. */
+    public record Snapshot(
+            List<Envelope> messages,
+            long lastPosition,
+            List<Reply> replies,
+            List<UsedKey> keys,
+            List<FollowUp> followUps,
+            List<UsedKey> receipts,
+            List<UUID> unreported,
+            List<Message> unchecked) {}
+
+    private final Roster roster;
+    private final EntryColumns workers;
+    private final Mailboxes mailboxes;
+    private final WorkerLifecycle lifecycle;
+    private final ChangeTracker changes;
+    private final RosterStatistics statistics;
+    private final TurnLoopNotifier home;
+    private final Replies replies = new Replies();
+
+    // These stay empty with a store. Keys and follow-ups then wait in UnsavedMail, until the store has them
+    private final UsedKeys keys = new UsedKeys();
+    private final FollowUpQueue followUps = new FollowUpQueue();
+    private final FollowUpReceipts applied = new FollowUpReceipts();
+
+    /** The dead letters that no home has heard of. They can arise while the roster has no home, such as right after a load. */
+    private final Set<UUID> unreported = new LinkedHashSet<>();
+
+    /** The dead letters of ended workers that stay hidden, because the store may have their keys. They have callers, but no bodies. */
+    private final Map<UUID, Message> unchecked = new LinkedHashMap<>();
+
+    MessageHandler(
+            Roster roster,
+            EntryColumns workers,
+            WorkerLifecycle lifecycle,
+            ChangeTracker changes,
+            RosterStatistics statistics,
+            TurnLoopNotifier home) {
+        this.roster = roster;
+        this.workers = workers;
+        this.mailboxes = workers.mailboxes;
+        this.lifecycle = lifecycle;
+        this.changes = changes;
+        this.statistics = statistics;
+        this.home = home;
+    }
+
+    // Sending
+
+    /**
+     * Adds a message to a mailbox with fewer than {@code limit} messages. The caller must deduplicate its commands.
+     *
+     * @param initial the worker to create if there is none; null to refuse the message then
+     */
+    public SendResult send(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
+        if (mailboxes.contains(message.id())) {
+            // A restored database repeats rows of the outbox, and the store has only one row for each id
+            return SendResult.ACCEPTED;
+        }
+        if (workers.find(message.name()) == NameIndex.ABSENT && dropRepeat(message, initial, key, now)) {
+            return SendResult.ACCEPTED;
+        }
+        SendResult result = check(message.name(), initial, limit);
+        if (result == SendResult.ACCEPTED) {
+            if (changes.isCallerWaiting()) {
+                home.deferUntil(now + DueTurns.SAVE_RECHECK_MILLIS);
+            }
+            changes.messageArrived(append(message, initial, now));
+            if (!changes.isCallerWaiting()) {
+                wakeIfDue(message.name(), now);
+            }
+        }
+        return result;
+    }
+
+    /** Like {@link #send}, for a sender that has committed and cannot be refused. Returns false if the mailbox is full. */
+    public boolean forward(Message message, @Nullable NewWorker initial, KeyCheck key, int limit, long now) {
+        SendResult result = send(message, initial, key, limit, now);
+        if (result == SendResult.NO_WORKER) {
+            giveUp(message, "There is no such worker", now);
+        }
+        return result != SendResult.FULL;
+    }
+
+    SendResult check(String name, @Nullable NewWorker initial, int limit) {
+        if (initial == null && workers.find(name) == NameIndex.ABSENT) {
+            return SendResult.NO_WORKER;
+        }
+        return mailboxes.of(name).size() < limit ? SendResult.ACCEPTED : SendResult.FULL;
+    }
+
+    Envelope append(Message message, @Nullable NewWorker initial, long now) {
+        Envelope.Status status =
+                initial != null && create(initial, now) ? Envelope.Status.CREATING : Envelope.Status.WAITING;
+        Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, now);
+        mailboxes.add(envelope);
+        refresh(message.name());
+        return envelope;
+    }
+
+    private boolean create(NewWorker worker, long now) {
+        return roster.enlistIfAbsent(
+                worker.name(), now, (name, enlistedAt) -> lifecycle.enlist(worker, enlistedAt, now));
+    }
+
+    /** A caller relies on this worker, so it stays even if the message that created it turns out to be a repeat. */
+    void keepWorker(String name) {
+        Envelope first = mailboxes.first(name);
+        if (first != null && first.status() == Envelope.Status.CREATING) {
+            replaceFirst(first.with(Envelope.Status.WAITING));
+        }
+    }
+
+    /** Asks for an exchange if a message has only waited for the save up to this mark. Must precede the comparison with that mark. */
+    void wakeForSaved(Mark saved) {
+        for (UnsavedMail.Change change : changes.log().mail().changes()) {
+            if (change.isAwaited()
+                    && change.arrival() <= saved.number()
+                    && change.item() instanceof Envelope envelope) {
+                wakeIfDue(envelope.name(), envelope.dueAt());
+            }
+        }
+    }
+
+    private void wakeIfDue(String name, long now) {
+        int slot = workers.find(name);
+        if (slot == NameIndex.ABSENT) {
+            return;
+        }
+        // A scheduled turn may have ended already, with a result that waits for the next batch
+        WorkerEntry entry = workers.entryIfUnpacked(slot);
+        boolean isInTurn = entry != null && entry.attempt() != null && !entry.isReceiving();
+        if (isInTurn || workers.dueAt(slot) <= now) {
+            home.askForExchange();
+        }
+    }
+
+    // Handling
+
+    /** Whether this roster has the idempotency key of a message. It forgets a key only when the store has it, or when the key has expired. */
+    boolean isRepeat(Envelope envelope, long now) {
+        return hasKey(envelope.message(), now);
+    }
+
+    private boolean hasKey(Message message, long now) {
+        String key = message.key();
+        if (key == null) {
+            return false;
+        }
+        UnsavedMail.Change unsaved =
+                changes.hasStore() ? changes.log().mail().find(UsedKey.identity(message.name(), key)) : null;
+        UsedKey used = unsaved != null ? (UsedKey) unsaved.item() : keys.find(message.name(), key);
+        return used != null && used.expiresAt() > now;
+    }
+
+    /**
+     * Returns true if a message for an ended worker is a repeat, and needs nothing more. Its caller gets the last state or, if that is no
+     * longer kept, the initial one. Without either state, a call is no different from one to an unknown name.
+     */
+    public boolean dropRepeat(Message message, @Nullable NewWorker initial, KeyCheck key, long now) {
+        if (!key.isStored() && !hasKey(message, now)) {
+            return false;
+        }
+        if (message.caller() == null) {
+            return true;
+        }
+        WorkerSnapshot ended = lastEnded(message.name());
+        byte[] state = ended != null && ended.endedAt() >= key.keptSince()
+                ? WorkerEntry.of(ended).state()
+                : key.lastState();
+        if (state == null && initial != null) {
+            state = initial.state();
+        }
+        if (state != null) {
+            // No attempt has a token for this reply, and another replica may answer with another state
+            reply(message, Long.MIN_VALUE | Arrays.hashCode(state), state, "", now);
+            home.askForSave();
+        }
+        return state != null;
+    }
+
+    /** Null if only the store can have the last worker of this name. */
+    private @Nullable WorkerSnapshot lastEnded(String name) {
+        WorkerSnapshot unsaved = changes.hasStore() ? changes.log().unsavedEnd(name) : null;
+        return unsaved != null ? unsaved : statistics.lastEnded(name);
+    }
+
+    /** Applies the result of an attempt that has handled the first message of a worker. {@link #commitEffects} must follow. */
+    void endAttempt(int slot, WorkerEntry entry, TurnResult result, long now) {
+        Envelope first = Objects.requireNonNull(workers.firstMessage(slot));
+        boolean undoesCreation =
+                result.outcome() == TurnResult.Outcome.DUPLICATE && first.status() == Envelope.Status.CREATING;
+        switch (result.outcome()) {
+            case POSTPONED -> {
+                replaceFirst(first.postponed(result.failure(), result.next().at()));
+                lifecycle.abandon(slot, entry);
+                return;
+            }
+            case FAILED ->
+                replaceFirst(first.failed(result.failure(), result.next().at(), now));
+            case GAVE_UP -> {
+                mailboxes.remove(first);
+                addDeadLetter(first.failed(result.failure(), now, now), result.failure(), result.token(), now);
+            }
+            default -> {
+                remove(first);
+                if (!undoesCreation || !dropRepeat(first.message(), null, KeyCheck.STORED, now)) {
+                    reply(
+                            first.message(),
+                            result.token(),
+                            Objects.requireNonNullElse(result.state(), entry.state()),
+                            "",
+                            now);
+                }
+            }
+        }
+        if (result.outcome() == TurnResult.Outcome.FINISHED) {
+            lifecycle.finish(slot, entry, result, now);
+        } else {
+            lifecycle.receive(slot, entry, result, now);
+        }
+        if (undoesCreation) {
+            undoCreation(slot, now);
+        }
+        home.askForSave();
+    }
+
+    /** A repeat must not bring back a worker that has ended. If another message waits, that message decides. */
+    void undoCreation(int slot, long now) {
+        Envelope next = workers.firstMessage(slot);
+        if (next == null) {
+            lifecycle.terminate(slot, workers.entry(slot), now);
+        } else {
+            replaceFirst(next.with(Envelope.Status.CREATING));
+        }
+    }
+
+    /** Completes the result of any attempt: records its key and follow-ups, and passes on the messages of a finished worker. */
+    void commitEffects(TurnResult result, long now) {
+        TurnEffects effects = result.effects();
+        if (effects != null) {
+            if (effects.key() != null) {
+                recordKey(effects.key());
+            }
+            effects.followUps().forEach(this::recordFollowUp);
+        }
+        Envelope next = result.outcome() == TurnResult.Outcome.FINISHED ? mailboxes.first(result.name()) : null;
+        NewWorker successor = effects == null ? null : effects.successor();
+        while (next != null && dropRepeat(next.message(), successor, KeyCheck.NONE, now)) {
+            remove(next);
+            next = mailboxes.first(result.name());
+        }
+        if (next == null) {
+            return;
+        }
+        if (successor != null && create(successor, now)) {
+            replaceFirst(next.with(Envelope.Status.CREATING));
+        } else {
+            giveUpAll(result.name(), "The worker has finished", now);
+        }
+    }
+
+    private void recordKey(UsedKey key) {
+        if (changes.hasStore()) {
+            changes.mailChanged(key);
+        } else {
+            keys.add(key);
+        }
+    }
+
+    private void recordFollowUp(FollowUp followUp) {
+        if (changes.hasStore()) {
+            changes.mailChanged(followUp);
+        } else {
+            followUps.add(followUp);
+        }
+        home.askForSave();
+    }
+
+    void replaceFirst(Envelope envelope) {
+        mailboxes.replaceFirst(envelope);
+        changes.mailChanged(envelope);
+        refresh(envelope.name());
+    }
+
+    void remove(Envelope envelope) {
+        mailboxes.remove(envelope);
+        changes.mailChanged(new RemovedMessage(envelope.name(), envelope.id()));
+        refresh(envelope.name());
+    }
+
+    private void refresh(String name) {
+        int slot = workers.find(name);
+        if (slot != NameIndex.ABSENT) {
+            workers.refresh(slot);
+        }
+    }
+
+    // Dead letters
+
+    /** Makes a dead letter of a message that was in no mailbox. */
+    public void giveUp(Message message, String reason, long now) {
+        addDeadLetter(
+                new Envelope(message, mailboxes.lastPosition() + 1, Envelope.Status.WAITING, now), reason, 0, now);
+    }
+
+    void giveUpFirst(int slot, String reason, long now) {
+        Envelope first = Objects.requireNonNull(workers.firstMessage(slot));
+        mailboxes.remove(first);
+        workers.refresh(slot);
+        addDeadLetter(first, reason, 0, now);
+    }
+
+    /** Turns the messages of a worker that has just ended into dead letters, except for repeats. */
+    void giveUpAll(String name, String reason, long now) {
+        for (Envelope first = mailboxes.first(name); first != null; first = mailboxes.first(name)) {
+            if (dropRepeat(first.message(), null, KeyCheck.NONE, now)) {
+                remove(first);
+                continue;
+            }
+            if (changes.hasStore() && first.message().key() != null) {
+                unchecked.put(first.id(), first.withBody(new byte[0]).message());
+                home.askForExchange();
+            }
+            mailboxes.remove(first);
+            addDeadLetter(first, reason, 0, now);
+        }
+    }
+
+    /** The messages that wait for {@link #settle}. */
+    public Stream<Message> unchecked() {
+        return unchecked.values().stream();
+    }
+
+    /** Drops a dead letter that has waited for the check of its key, or else lets it appear. Idempotent. */
+    public void settle(UUID id, KeyCheck key, long now) {
+        Message message = unchecked.remove(id);
+        if (message == null) {
+            return;
+        }
+        Envelope dead = Objects.requireNonNull(mailboxes.findDeadLetter(id));
+        if (dropRepeat(message, null, key, now)) {
+            remove(dead);
+        } else {
+            announce(message, dead, 0, now);
+        }
+    }
+
+    /** The dead letter of a call stays hidden while its reply waits. It appears only if the caller does not {@link #claim} that reply. */
+    private void addDeadLetter(Envelope envelope, String reason, long token, long now) {
+        Envelope dead = envelope.dead(reason, now);
+        mailboxes.add(dead);
+        changes.mailChanged(dead);
+        if (!unchecked.containsKey(dead.id())) {
+            announce(envelope.message(), dead, token, now);
+        }
+    }
+
+    private void announce(Message message, Envelope dead, long token, long now) {
+        reply(message, token, null, dead.failure(), now);
+        if (!isHidden(dead)) {
+            report(dead);
+        }
+    }
+
+    private void report(Envelope deadLetter) {
+        unreported.add(deadLetter.id());
+        home.askForExchange();
+    }
+
+    /** Collects the news for the answer to an exchange of the home. */
+    RosterNews takeNews(long now) {
+        List<Envelope> deadLetters = unreported.isEmpty()
+                ? List.of()
+                : unreported.stream()
+                        .map(mailboxes::findDeadLetter)
+                        .filter(Objects::nonNull)
+                        .toList();
+        unreported.clear();
+        return home.takeNews(deadLetters, followUps.report(now) || !unchecked.isEmpty());
+    }
+
+    boolean isHidden(Envelope deadLetter) {
+        return replies.find(deadLetter.id()) != null || unchecked.containsKey(deadLetter.id());
+    }
+
+    /** Counts the hidden dead letters by their replies, which expire within seconds. Dead letters can pile up. */
+    long countHidden() {
+        return unchecked.size()
+                + replies.all().stream()
+                        .filter(reply -> mailboxes.findDeadLetter(reply.message()) != null)
+                        .count();
+    }
+
+    // Replies
+
+    void reply(Message message, long token, byte @Nullable [] state, String failure, long now) {
+        Message.Caller caller = message.caller();
+        if (caller != null) {
+            Reply reply = new Reply(message.id(), message.name(), caller, token, state, failure, now);
+            replies.add(reply);
+            changes.mailChanged(reply);
+            home.reportReply(reply);
+        }
+    }
+
+    public @Nullable Reply findReply(UUID message) {
+        return replies.find(message);
+    }
+
+    /**
+     * Confirms that a reply is still the outcome of its message, and removes the dead letter of a failure. Once this change is acknowledged, the
+     * outcome is as safe as any acknowledged call. The caller must deduplicate its commands.
+     */
+    public boolean claim(UUID message, long token) {
+        Reply reply = replies.find(message);
+        if (reply == null || reply.token() != token) {
+            return false;
+        }
+        replies.remove(message);
+        forget(reply, this::remove);
+        return true;
+    }
+
+    private void forget(Reply reply, Consumer<Envelope> onDeadLetter) {
+        if (changes.hasStore()) {
+            changes.log().mail().forget(reply);
+        }
+        Envelope deadLetter = mailboxes.findDeadLetter(reply.message());
+        if (deadLetter != null) {
+            onDeadLetter.accept(deadLetter);
+        }
+    }
+
+    // Follow-ups without a store
+
+    public FollowUpQueue followUps() {
+        return followUps;
+    }
+
+    public FollowUpReceipts appliedFollowUps() {
+        return applied;
+    }
+
+    // Housekeeping
+
+    void expire(long now) {
+        keys.expire(now);
+        applied.receipts.expire(now);
+        replies.expire(now, reply -> forget(reply, this::report));
+    }
+
+    /** See {@link RosterClock}. Only the retry of a failed message can be due later than now. */
+    void shiftTimes(long millis, long now) {
+        replies.shift(millis);
+        for (String name : mailboxes.names()) {
+            mailboxes.reschedule(
+                    name, each -> Math.min(each.dueAt() + millis, each.attempts() == 0 ? now : Roster.NEVER));
+            refresh(name);
+        }
+    }
+
+    long nextCleanupAt() {
+        long expiry = Math.min(keys.nextExpiry(), replies.nextExpiry());
+        return expiry == Roster.NEVER ? expiry : expiry + CLEANUP_DELAY_MILLIS;
+    }
+
+    long heapBytes() {
+        Stream<? extends MailChange> pending = changes.hasStore()
+                ? changes.log().mail().changes().stream().map(UnsavedMail.Change::item)
+                : followUps.all();
+        long pendingBytes = pending.mapToLong(change -> CHANGE_BYTES
+                        + (change instanceof FollowUp followUp ? followUp.row().heapBytes() : 0))
+                .sum();
+        return mailboxes.heapBytes()
+                + replies.heapBytes()
+                + keys.heapBytes()
+                + applied.receipts.heapBytes()
+                + pendingBytes;
+    }
+
+    /** Adds a message from the store. The messages of a worker must come in the order of their positions. */
+    public void restore(Envelope envelope) {
+        mailboxes.add(envelope);
+    }
+
+    void finishLoad(long now) {
+        for (String name : List.copyOf(mailboxes.names())) {
+            int slot = workers.find(name);
+            if (slot == NameIndex.ABSENT) {
+                giveUpAll(name, "The store has no such worker", now);
+            } else {
+                // A version in the future shows how far the clock was ahead that has scheduled a retry
+                long ahead = Math.max(0, workers.entry(slot).version() - now);
+                mailboxes.reschedule(
+                        name, each -> each.dueAt() <= now ? each.dueAt() : Math.max(now, each.dueAt() - ahead));
+            }
+            refresh(name);
+        }
+    }
+
+    Snapshot snapshot() {
+        return new Snapshot(
+                mailboxes.all().toList(),
+                mailboxes.lastPosition(),
+                replies.all(),
+                keys.all(),
+                followUps.all().toList(),
+                applied.receipts.all(),
+                List.copyOf(unreported),
+                unchecked().toList());
+    }
+
+    void restore(Snapshot snapshot) {
+        for (Envelope envelope : snapshot.messages()) {
+            mailboxes.add(envelope);
+            refresh(envelope.name());
+        }
+        mailboxes.skipPositions(snapshot.lastPosition());
+        snapshot.replies().forEach(replies::add);
+        snapshot.keys().forEach(keys::add);
+        snapshot.followUps().forEach(followUps::add);
+        snapshot.receipts().forEach(applied.receipts::add);
+        unreported.addAll(snapshot.unreported());
+        snapshot.unchecked().forEach(message -> unchecked.put(message.id(), message));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.grid.roster.NameIndex;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.Roster;
+import java.util.function.BooleanSupplier;
+
+/** Applies each row of the outbox to a roster once, and keeps a worker's next turn from overtaking its waiting rows. */
+public final class OutboxHandler {
+    /** The longest time for which a turn waits for rows of the outbox, such as while the database is away. */
+    private static final long TIMEOUT_MILLIS = 60_000;
+
+    /** The end of a hold whose timeout has not started yet; see {@link #startTimeouts}. */
+    static final long UNTIL_FIRST_EXCHANGE = Roster.NEVER - 1;
+
+    private final EntryColumns workers;
+    private final WorkerLifecycle lifecycle;
+    private final ChangeTracker changes;
+
+    OutboxHandler(EntryColumns workers, WorkerLifecycle lifecycle, ChangeTracker changes) {
+        this.workers = workers;
+        this.lifecycle = lifecycle;
+        this.changes = changes;
+    }
+
+    /** See {@link WorkerRoster#applyOutboxRow}. */
+    boolean apply(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
+        return apply(row, from, change, isFollowed, true, now);
+    }
+
+    /** Like {@link WorkerRoster#applyOutboxRow}. But a message that must wait releases its worker, because only the worker can make room for it. */
+    public boolean applyMessage(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
+        return apply(row, from, change, isFollowed, false, now);
+    }
+
+    /** Whether this replica has applied a row that no save has deleted yet. */
+    public boolean hasApplied(OutboxReceipt row) {
+        return changes.log().hasReceipt(row);
+    }
+
+    private boolean apply(
+            OutboxReceipt row,
+            Mark from,
+            BooleanSupplier change,
+            boolean isFollowed,
+            boolean holdsWhileWaiting,
+            long now) {
+        SaveLog log = changes.log();
+        if (!log.storedMark().equals(from)) {
+            return false;
+        }
+        boolean wasApplied = log.hasReceipt(row);
+        boolean isApplied = wasApplied || change.getAsBoolean();
+        if (isApplied && !wasApplied) {
+            log.addReceipt(row);
+        }
+        boolean holds = isApplied ? isFollowed : holdsWhileWaiting;
+        hold(row.name(), holds ? now + TIMEOUT_MILLIS : 0);
+        return isApplied;
+    }
+
+    void holdAfterLoad(String name) {
+        hold(name, UNTIL_FIRST_EXCHANGE);
+    }
+
+    /**
+     * Starts the timeouts of the holds that a load has set. They cannot start with the load, because the cluster may then
+     * have too few instances to apply rows for a long time.
+     */
+    void startTimeouts(long now) {
+        for (int slot = 0; slot < workers.size(); slot++) {
+            if (workers.entry(slot).holds().outbox() == UNTIL_FIRST_EXCHANGE) {
+                hold(workers.name[slot], now + TIMEOUT_MILLIS);
+            }
+        }
+    }
+
+    private void hold(String name, long until) {
+        int slot = workers.find(name);
+        if (slot != NameIndex.ABSENT) {
+            WorkerEntry entry = workers.entry(slot);
+            lifecycle.hold(slot, entry, entry.holds().forOutbox(until));
+        }
+    }
+}

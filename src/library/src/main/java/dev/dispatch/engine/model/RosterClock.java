@@ -1,0 +1,64 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.grid.roster.ProcessedCommands;
+import java.util.function.Supplier;
+
+/**
+ * Keeps a roster independent of wall clocks, except for the deadlines of its turns.
+ *
+ * <p>Command ids expire by the time of the cluster, which does not step. Holds, messages and replies have times of the owner's wall clock,
+ * because they compete with turns. That clock can step, and the next owner can have another. Then all these times move with it, so that
+ * each delay keeps its length.
+ */
+final class RosterClock {
+    private static final long UNKNOWN = Long.MIN_VALUE;
+
+    private final ProcessedCommands commands;
+    private final EntryColumns workers;
+    private final WorkerLifecycle lifecycle;
+    private final MessageHandler messages;
+
+    /** How far the wall clock is ahead of the cluster. It is unknown after a load or a merge. */
+    private long offset = UNKNOWN;
+
+    RosterClock(ProcessedCommands commands, EntryColumns workers, WorkerLifecycle lifecycle, MessageHandler messages) {
+        this.commands = commands;
+        this.workers = workers;
+        this.lifecycle = lifecycle;
+        this.messages = messages;
+    }
+
+    void set(long wallTime, long clusterTime) {
+        commands.setTime(clusterTime);
+        long step = offset == UNKNOWN ? 0 : wallTime - clusterTime - offset;
+        if (offset == UNKNOWN || Math.abs(step) > WorkerRoster.MIN_CLOCK_STEP_MILLIS) {
+            offset = wallTime - clusterTime;
+            messages.shiftTimes(step, wallTime);
+            for (int slot = 0; slot < workers.size(); slot++) {
+                WorkerEntry entry = workers.entryIfUnpacked(slot);
+                if (entry != null) {
+                    lifecycle.hold(slot, entry, entry.holds().shifted(step));
+                }
+            }
+        }
+    }
+
+    /** Applies the exchange of a former owner, whose results have the times of its own clock. */
+    <R> R runWithClockOf(Exchange exchange, Supplier<R> change) {
+        long ofOwner = offset;
+        set(exchange.now(), exchange.clusterTime());
+        R answer = change.get();
+        if (ofOwner != UNKNOWN) {
+            set(exchange.clusterTime() + ofOwner, exchange.clusterTime());
+        }
+        return answer;
+    }
+
+    long offset() {
+        return offset;
+    }
+
+    void restore(WorkerRosterSnapshot snapshot) {
+        offset = snapshot.clockOffset();
+    }
+}

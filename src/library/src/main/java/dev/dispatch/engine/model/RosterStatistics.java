@@ -1,0 +1,146 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.WorkerEntry.Failure;
+import dev.dispatch.engine.model.history.Activity;
+import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What a roster reports to the console and to metrics: its counts, its activity, its heap, and the workers that ended last. */
+final class RosterStatistics {
+    /** The heap for one replica of a worker that has taken a turn, without its name and state. */
+    private static final int WORKER_BYTES = 170;
+
+    /** The additional heap for a trace, a failure or an ended worker. */
+    static final int DETAIL_BYTES = 150;
+
+    private static final int MAX_ENDED_BYTES = 24_000;
+
+    private final EntryColumns workers;
+    private final VersionClock versions;
+    private final CallerTraces traces;
+
+    /** Only the store has the workers that ended earlier. */
+    private final BoundedLog<WorkerSnapshot> recentlyEnded =
+            new BoundedLog<>(MAX_ENDED_BYTES, RosterStatistics::heapBytesOfEnded);
+
+    private Activity activity = new Activity();
+
+    RosterStatistics(EntryColumns workers, VersionClock versions, CallerTraces traces) {
+        this.workers = workers;
+        this.versions = versions;
+        this.traces = traces;
+    }
+
+    /** Records how long a due turn has waited for its attempt. */
+    void recordWait(int slot, long now) {
+        activity.recordWait(workers.dueSince(slot), now, false);
+    }
+
+    /** Must precede a call's change of a worker. The change resets the wait, which would then be missing from past minutes. */
+    void recordWaitIfOverdue(int slot, long now) {
+        // A wait counts from the version. In a minority, versions do not follow the time, so nothing is reset
+        if (!versions.isInMinority() && workers.isOverdue(slot, now)) {
+            recordWait(slot, now);
+        }
+    }
+
+    void recordResult(TurnResult result, long now) {
+        activity.recordResult(result.isFailure(), now);
+    }
+
+    void recordEnd(WorkerSnapshot ended) {
+        recentlyEnded.add(ended);
+    }
+
+    /** The oldest comes first. */
+    List<WorkerSnapshot> recentlyEnded() {
+        return recentlyEnded.items();
+    }
+
+    @Nullable
+    WorkerSnapshot lastEnded(String name) {
+        return recentlyEnded().stream()
+                .filter(ended -> ended.name().equals(name))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+
+    RosterOverview overview(MailCount mail, long now) {
+        Activity withWaitingTurns = new Activity(activity.rows()); // a copy, because a query must change nothing
+        List<FailureGroup> failing = new ArrayList<>();
+        int overdue = 0;
+        for (int slot = 0; slot < workers.size(); slot++) {
+            WorkerEntry entry = workers.entryIfUnpacked(slot);
+            if (entry != null && entry.failure() != null && entry.isFailing()) {
+                Failure last = entry.failure();
+                failing.add(
+                        new FailureGroup(last.cause(), 1, workers.name[slot], last.message(), last.since(), last.at()));
+            }
+            if (workers.isOverdue(slot, now)) {
+                overdue++;
+                withWaitingTurns.recordWait(workers.dueSince(slot), now, true);
+            }
+        }
+        return new RosterOverview(
+                workers.size(),
+                workers.counts().paused(),
+                workers.runningCount(),
+                overdue,
+                workers.counts().gaveUp(),
+                mail,
+                FailureGroup.join(failing.stream()),
+                withWaitingTurns.rows());
+    }
+
+    /** Counts the workers and estimates the heap, which includes {@code otherBytes}. Takes constant time. */
+    WorkerRoster.Count count(MailCount mail, long otherBytes) {
+        EntryCounts counts = workers.counts();
+        long bytes = otherBytes
+                + recentlyEnded.bytes()
+                + (long) WORKER_BYTES * workers.size()
+                + workers.nameLengths()
+                + counts.contentBytes()
+                + (long) DETAIL_BYTES * (traces.size() + counts.withFailure())
+                + (long) History.LINE_BYTES * workers.earlierLines();
+        return new WorkerRoster.Count(workers.size(), counts.failing(), counts.paused(), counts.gaveUp(), mail, bytes);
+    }
+
+    static long heapBytes(String name, byte[] state) {
+        return (long) WORKER_BYTES + name.length() + state.length;
+    }
+
+    static long heapBytesOfEnded(WorkerSnapshot ended) {
+        WorkerEntry entry = WorkerEntry.of(ended);
+        return DETAIL_BYTES
+                + heapBytes(ended.name(), entry.state())
+                + (entry.failure() == null ? 0 : entry.failure().message().length())
+                + (long) History.LINE_BYTES * Math.max(0, History.length(entry.history()) - 1);
+    }
+
+    /** Fills these empty statistics from the two sides of a split. */
+    void merge(RosterStatistics a, RosterStatistics b) {
+        activity.merge(a.activity);
+        activity.merge(b.activity);
+        Stream.concat(a.recentlyEnded().stream(), b.recentlyEnded().stream())
+                .distinct()
+                .sorted(Comparator.comparingLong(WorkerSnapshot::endedAt).thenComparing(WorkerSnapshot::name))
+                .forEach(recentlyEnded::add);
+    }
+
+    int[] activityRows() {
+        return activity.rows();
+    }
+
+    void restore(WorkerRosterSnapshot snapshot) {
+        snapshot.recentlyEnded().forEach(recentlyEnded::add);
+        activity = new Activity(snapshot.activity());
+    }
+}

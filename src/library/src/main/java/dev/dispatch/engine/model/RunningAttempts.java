@@ -1,0 +1,237 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.Exchange.Request;
+import dev.dispatch.engine.model.WorkerEntry.Attempt;
+import dev.dispatch.grid.roster.NameIndex;
+import dev.dispatch.grid.roster.Roster;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+
+/**
+ * Follows the attempts that a roster has handed out, and ends each of them: by its result, or because its process no longer
+ * runs it. After a failover, this is where the turns of the lost instance become due again.
+ */
+final class RunningAttempts {
+    private final EntryColumns workers;
+    private final WorkerLifecycle lifecycle;
+    private final MessageHandler messages;
+    private final RosterStatistics statistics;
+    private final TurnLoopNotifier home;
+    private final CrashSuspicion suspicion = new CrashSuspicion();
+
+    /** The attempts that still run although their workers were terminated, by name. A new worker of that name must wait. */
+    private final Map<String, Attempt> orphans = new TreeMap<>();
+
+    /** True from a merge until the next exchange of the home; see {@link #abandonRevived}. */
+    private boolean isMerged;
+
+    RunningAttempts(
+            EntryColumns workers,
+            WorkerLifecycle lifecycle,
+            MessageHandler messages,
+            RosterStatistics statistics,
+            TurnLoopNotifier home) {
+        this.workers = workers;
+        this.lifecycle = lifecycle;
+        this.messages = messages;
+        this.statistics = statistics;
+        this.home = home;
+    }
+
+    /** Ends the attempts that are over. Returns the tokens that the sender still runs, but whose results will be refused. */
+    long[] reconcile(Exchange exchange) {
+        Request request = exchange.request();
+        if (exchange.isStopping()) {
+            suspicion.expectStop(exchange.process());
+        }
+        // A result from a former home is never deferred, because the present home may be stopping, and may already
+        // have queued its deferred changes
+        boolean mustSave = request == null || request.awaitsStore();
+        long now = exchange.now();
+        exchange.results().forEach(result -> accept(result, now, mustSave));
+        if (request != null && isMerged) {
+            isMerged = false;
+            abandonRevived(exchange.process(), request.processes());
+        }
+        long[] revoked = endLost(exchange);
+        if (request != null) {
+            suspicion.retain(request.processes());
+        }
+        return revoked;
+    }
+
+    /** Applies a result, if it belongs to the present attempt of its worker. */
+    private void accept(TurnResult result, long now, boolean mustSave) {
+        int slot = workers.find(result.name());
+        WorkerEntry entry = slot == NameIndex.ABSENT ? null : workers.entry(slot);
+        if (entry == null || !result.belongsTo(entry.attempt())) {
+            return;
+        }
+        if (result.outcome() != TurnResult.Outcome.POSTPONED) {
+            statistics.recordResult(result, now);
+        }
+        if (result.outcome() == TurnResult.Outcome.OUT_OF_MEMORY) {
+            crash(slot, entry, now);
+        } else if (entry.isReceiving()) {
+            messages.endAttempt(slot, entry, result, now);
+        } else {
+            endTurn(slot, entry, result, now, mustSave || result.effects() != null);
+        }
+        messages.commitEffects(result, now);
+        if (entry.crashes() > 0) {
+            home.askForSave(); // or the crash of the next suspect would count for this worker, too
+        }
+    }
+
+    private void endTurn(int slot, WorkerEntry entry, TurnResult result, long now, boolean mustSave) {
+        switch (result.outcome()) {
+            case COMPLETED -> lifecycle.complete(slot, entry, result, now, mustSave);
+            case FINISHED -> lifecycle.finish(slot, entry, result, now);
+            case GAVE_UP -> lifecycle.giveUp(slot, entry, result, now);
+            case SKIPPED -> lifecycle.skip(slot, entry, result, now);
+            case POSTPONED -> lifecycle.postpone(slot, entry, result.next());
+            default -> lifecycle.fail(slot, entry, result, now, mustSave);
+        }
+        if (result.outcome() == TurnResult.Outcome.GAVE_UP || result.outcome() == TurnResult.Outcome.SKIPPED) {
+            home.reportGaveUp(new RosterNews.GaveUp(result.name(), entry.failedAttempts() + 1, result.failure()));
+        }
+    }
+
+    /** Ends the attempts that were running when their workers were last saved. */
+    void finishLoad(boolean followsCrash, long now) {
+        for (int slot : workers.running()) {
+            WorkerEntry entry = workers.entry(slot);
+            if (followsCrash && (!entry.isReceiving() || workers.firstMessage(slot) != null)) {
+                crash(slot, entry, now);
+            } else {
+                lifecycle.abandon(slot, entry);
+            }
+        }
+    }
+
+    private void crash(int slot, WorkerEntry entry, long now) {
+        lifecycle.crash(slot, entry, now);
+        if (entry.isSuspect() && entry.isReceiving()) {
+            messages.giveUpFirst(
+                    slot,
+                    "An instance ended or ran out of memory during this message, " + (entry.crashes() + 1)
+                            + " times in a row",
+                    now);
+        }
+    }
+
+    /**
+     * A merge can revive an attempt whose process has already reported its end, and will not report it again. So the home
+     * abandons the attempts of all other living processes. {@link #endLost} handles the processes that are gone.
+     */
+    private void abandonRevived(UUID homeProcess, Set<UUID> living) {
+        orphans.values().removeIf(attempt -> !attempt.process().equals(homeProcess));
+        for (int slot : workers.running()) {
+            WorkerEntry entry = workers.entry(slot);
+            UUID process = entry.runningAttempt().process();
+            if (!process.equals(homeProcess) && living.contains(process)) {
+                lifecycle.abandon(slot, entry);
+            }
+        }
+    }
+
+    /** Ends the attempts that will never have a result. Returns the sender's running tokens that match no worker. */
+    private long[] endLost(Exchange exchange) {
+        Set<Long> running = new HashSet<>();
+        for (long token : exchange.running()) {
+            running.add(token);
+        }
+        orphans.values().removeIf(attempt -> isLost(attempt, exchange, running));
+        for (int slot : workers.running()) {
+            WorkerEntry entry = workers.entry(slot);
+            Attempt attempt = entry.runningAttempt();
+            if (!isLost(attempt, exchange, running)) {
+                running.remove(attempt.token());
+            } else if (!attempt.process().equals(exchange.process()) && suspicion.hasCrashed(attempt.process())) {
+                crash(slot, entry, exchange.now());
+            } else {
+                lifecycle.abandon(slot, entry); // an answer was lost, or the process has stopped gracefully
+            }
+        }
+        return running.isEmpty()
+                ? new long[0]
+                : running.stream().mapToLong(Long::longValue).toArray();
+    }
+
+    private static boolean isLost(Attempt attempt, Exchange exchange, Set<Long> running) {
+        if (attempt.process().equals(exchange.process())) {
+            return !running.contains(attempt.token());
+        }
+        // Only the home says which processes are gone, because a former home may not know the newest members
+        return exchange.request() != null && !exchange.request().processes().contains(attempt.process());
+    }
+
+    /** Keeps track of the attempt of a worker that is being terminated. */
+    void addOrphan(String name, Attempt attempt) {
+        orphans.put(name, attempt);
+        home.withdraw(attempt);
+    }
+
+    boolean hasOrphan(String name) {
+        return orphans.containsKey(name);
+    }
+
+    /** Withdraws the attempts of all paused workers, for a watcher that may have missed their pause. */
+    void withdrawPaused() {
+        for (int slot : workers.running()) {
+            WorkerEntry entry = workers.entry(slot);
+            if (entry.paused()) {
+                home.withdraw(entry.attempt());
+            }
+        }
+    }
+
+    /** The earliest deadline of an attempt that a merge may have revived; {@link Roster#NEVER} if there is none. */
+    long earliestRevived() {
+        return isMerged
+                ? Arrays.stream(workers.running())
+                        .mapToLong(slot -> Math.min(
+                                workers.nextTurnAt[slot],
+                                workers.entry(slot).runningAttempt().since()))
+                        .reduce(Roster.NEVER, Math::min)
+                : Roster.NEVER;
+    }
+
+    void merge(RunningAttempts side) {
+        isMerged = true;
+        side.stopping().forEach(suspicion::expectStop);
+        side.orphans.forEach((name, attempt) ->
+                orphans.merge(name, attempt, BinaryOperator.maxBy(Comparator.comparingLong(Attempt::token))));
+    }
+
+    boolean isMerged() {
+        return isMerged;
+    }
+
+    List<UUID> stopping() {
+        return suspicion.stopping();
+    }
+
+    String[] orphanNames() {
+        return orphans.keySet().toArray(String[]::new);
+    }
+
+    Attempt[] orphans() {
+        return orphans.values().toArray(Attempt[]::new);
+    }
+
+    void restore(WorkerRosterSnapshot snapshot) {
+        isMerged = snapshot.isMerged();
+        snapshot.stopping().forEach(suspicion::expectStop);
+        for (int i = 0; i < snapshot.orphans().length; i++) {
+            orphans.put(snapshot.orphanNames()[i], snapshot.orphans()[i]);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.Exchange.Watcher;
+import dev.dispatch.engine.model.WorkerEntry.Attempt;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Reply;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the turn loop of this process what happens to a roster between two exchanges. It is not replicated, so no change of
+ * the roster may depend on it.
+ */
+final class TurnLoopNotifier {
+    private @Nullable Watcher watcher;
+
+    /** The earliest deadline that the watcher knows. */
+    private long announced;
+
+    private long notBefore = Long.MIN_VALUE;
+
+    private boolean hasAskedForExchange;
+
+    /** Whether an exchange of the home is running, whose answer takes the news. */
+    private boolean isAnswering;
+
+    private final List<RosterNews.GaveUp> gaveUp = new ArrayList<>();
+    private final List<Reply> replies = new ArrayList<>();
+    private boolean needsSave;
+
+    boolean hasWatcher() {
+        return watcher != null;
+    }
+
+    void attach(@Nullable Watcher watcher, long knownDeadline) {
+        this.watcher = watcher;
+        announced = knownDeadline;
+        hasAskedForExchange = false;
+        isAnswering = false;
+    }
+
+    /** Stops the notifications until {@link #attach}. Collects news meanwhile, unless this is a backup. */
+    void beginExchange(boolean isWatched) {
+        watcher = null;
+        isAnswering = isWatched;
+    }
+
+    /** Tells the watcher that this roster object is no longer in use here, and detaches it. */
+    void announceReplacement() {
+        if (watcher != null) {
+            watcher.replaced();
+        }
+        watcher = null;
+    }
+
+    /** Announces a deadline, unless the watcher knows an earlier one. */
+    void announceDeadline(long deadline) {
+        long dueAt = Math.max(deadline, notBefore);
+        if (dueAt < announced && watcher != null) {
+            announced = dueAt;
+            watcher.dueAt(dueAt);
+        }
+    }
+
+    /** Announces this time instead of any earlier deadline, until {@link #stopDeferring}. */
+    void deferUntil(long time) {
+        notBefore = time;
+    }
+
+    void stopDeferring() {
+        notBefore = Long.MIN_VALUE;
+    }
+
+    /** Keeps an attempt from beginning, if it is handed out but still waits for a thread. */
+    void withdraw(@Nullable Attempt attempt) {
+        if (attempt != null && watcher != null) {
+            watcher.withdrawn(attempt.token());
+        }
+    }
+
+    void askForExchange() {
+        if (watcher != null && !hasAskedForExchange) {
+            hasAskedForExchange = true;
+            watcher.needsExchange();
+        }
+    }
+
+    void reportGaveUp(RosterNews.GaveUp worker) {
+        report(() -> gaveUp.add(worker));
+    }
+
+    void reportReply(Reply reply) {
+        report(() -> replies.add(reply));
+    }
+
+    void askForSave() {
+        report(() -> needsSave = true);
+    }
+
+    private void report(Runnable note) {
+        if (watcher != null || isAnswering) {
+            note.run();
+            askForExchange();
+        }
+    }
+
+    RosterNews takeNews(List<Envelope> deadLetters, boolean hasFollowUps) {
+        if (!needsSave && !hasFollowUps && deadLetters.isEmpty() && gaveUp.isEmpty() && replies.isEmpty()) {
+            return RosterNews.NONE;
+        }
+        RosterNews news =
+                new RosterNews(deadLetters, List.copyOf(gaveUp), List.copyOf(replies), needsSave, hasFollowUps);
+
+        gaveUp.clear();
+        replies.clear();
+        needsSave = false;
+        return news;
+    }
+}

@@ -1,0 +1,422 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.Exchange.Answer;
+import dev.dispatch.engine.model.Exchange.Watcher;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterSnapshot;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.Tombstones;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The roster of an application's workers. It hands out each turn to one instance, and commits the result. At most one attempt
+ * runs for a name at a time, even if the worker is terminated and enlisted again.
+ *
+ * <p>This class is the facade for commands and queries. Its parts do the work:
+ *
+ * <ul>
+ *   <li>{@link WorkerLifecycle} is the state machine of a worker. Read it first.
+ *   <li>{@link CallHandler}, {@link MessageHandler}, {@link ExchangeHandler} and {@link OutboxHandler} turn commands into its events.
+ *   <li>{@link EntryColumns} holds the workers, and {@link ChangeTracker} records what the store needs.
+ * </ul>
+ *
+ * <p>A part that has replicated state must appear in {@link #extras} and {@link #of}, and usually in {@link #mergedWith}.
+ */
+public final class WorkerRoster extends Roster {
+    /** The turns of a worker are saved at least once in this period. In between, they wait for {@link #queueDeferredChanges}. */
+    public static final long SAVE_PERIOD_MILLIS = 30_000;
+
+    /** A smaller step of the wall clock is not worth a scan of the roster; see {@link RosterClock}. */
+    public static final long MIN_CLOCK_STEP_MILLIS = 1_000;
+
+    /** The numbers of workers and of their messages, and the estimated heap for one replica of their rosters. */
+    public record Count(long workers, long failing, long paused, long gaveUp, MailCount mail, long bytes) {
+        public static final Count NONE = new Count(0, 0, 0, 0, MailCount.NONE, 0);
+
+        public Count plus(Count other) {
+            return new Count(
+                    workers + other.workers,
+                    failing + other.failing,
+                    paused + other.paused,
+                    gaveUp + other.gaveUp,
+                    mail.plus(other.mail),
+                    bytes + other.bytes);
+        }
+    }
+
+    /** The answer to an update. After a conflict, the next attempt waits for a second, so that the caller can retry first. */
+    public enum UpdateResult {
+        /** The worker is gone, has changed since it was read, or is about to take a turn. */
+        OUTDATED,
+        /** The worker is running. */
+        BUSY,
+        /** The state is replaced. This constant comes last, because a merge keeps the highest answer to a command. */
+        MADE
+    }
+
+    /** A call that controls when a worker takes turns. */
+    public enum Control {
+        /** Makes the next attempt due now, or adds a turn if the worker is running. Skips paused workers. */
+        RUN,
+        PAUSE,
+        RESUME
+    }
+
+    private final VersionClock versions = new VersionClock();
+    private final CallerTraces traces = new CallerTraces();
+    private final TurnLoopNotifier home;
+    private final EntryColumns workers;
+    private final ChangeTracker changes;
+    private final RosterStatistics statistics;
+    private final WorkerLifecycle lifecycle;
+    private final MessageHandler messages;
+    private final RunningAttempts attempts;
+    private final DueTurns dueTurns;
+    private final OutboxHandler outbox;
+    private final ExchangeHandler exchanges;
+    private final CallHandler calls;
+    private final RosterClock clock;
+
+    /** Creates an empty roster without a store. */
+    public WorkerRoster() {
+        this(null, new TurnLoopNotifier());
+    }
+
+    private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier home) {
+        this(log, home, new EntryColumns(home::announceDeadline));
+    }
+
+    private WorkerRoster(@Nullable SaveLog log, TurnLoopNotifier home, EntryColumns workers) {
+        super(workers, new Tombstones(HashedTombstoneTable::new));
+        this.home = home;
+        this.workers = workers;
+        changes = new ChangeTracker(workers, log);
+        statistics = new RosterStatistics(workers, versions, traces);
+        lifecycle = new WorkerLifecycle(this, workers, changes, versions, traces);
+        messages = new MessageHandler(this, workers, lifecycle, changes, statistics, home);
+        attempts = new RunningAttempts(workers, lifecycle, messages, statistics, home);
+        dueTurns = new DueTurns(workers, lifecycle, changes, attempts, messages, statistics);
+        outbox = new OutboxHandler(workers, lifecycle, changes);
+        clock = new RosterClock(processedCommands(), workers, lifecycle, messages);
+        exchanges = new ExchangeHandler(this, clock, attempts, dueTurns, outbox, messages, versions, home);
+        calls = new CallHandler(this, workers, lifecycle, changes, dueTurns, messages, statistics, home);
+    }
+
+    /**
+     * Creates an empty roster, which the caller fills with the workers that the store has at this mark. The roster
+     * {@linkplain #isLoaded is loaded} after its first save.
+     *
+     * @param load a random number that identifies this load
+     */
+    public static WorkerRoster stored(Mark mark, long load) {
+        return new WorkerRoster(new SaveLog(mark, load), new TurnLoopNotifier());
+    }
+
+    /**
+     * Must follow the last worker and message of a load.
+     *
+     * @param followsCrash whether the last replicas may have ended in a crash; see {@link CrashSuspicion}
+     */
+    public void finishLoad(boolean followsCrash, long now) {
+        messages.finishLoad(now);
+        attempts.finishLoad(followsCrash, now);
+        changes.recordsUntil = followsCrash && !saveLog().storedMark().equals(Mark.NONE) ? NEVER : 0;
+    }
+
+    // Calls
+
+    /** Must precede each call, with the clocks of the owner; see {@link RosterClock}. */
+    public void setTime(long wallTime, long clusterTime) {
+        clock.set(wallTime, clusterTime);
+    }
+
+    /** The commands of an application have the time of a wall clock, by which no id may expire. */
+    @Override
+    protected void onCommand(long now) {}
+
+    /** Enlists the workers whose names are free, and returns their number. Idempotent for each command id. */
+    public int enlist(UUID command, NewWorkers batch, long now) {
+        return calls.enlist(command, batch, now);
+    }
+
+    /**
+     * Replaces the state of a worker between two turns, by compare-and-set. Idempotent for each command id.
+     *
+     * @param enlistedAt identifies the worker that the caller has read, among workers of the same name
+     * @param revision the {@link WorkerEntry#revision} that the caller has read
+     * @param isEqual whether the new state equals the present one, even if their bytes differ; the turn then keeps its id
+     */
+    public UpdateResult update(
+            UUID command,
+            String name,
+            long enlistedAt,
+            long revision,
+            byte[] state,
+            boolean isEqual,
+            Deadline next,
+            long now) {
+        return calls.update(command, name, enlistedAt, revision, state, isEqual, next, now);
+    }
+
+    /** Has the effects of an {@link #update} that meets a conflict, even if this copy sees none. */
+    public UpdateResult refuseUpdate(UUID command, String name, long enlistedAt, long revision, long now) {
+        return calls.refuseUpdate(command, name, enlistedAt, revision, now);
+    }
+
+    /** Sets new deadlines, and returns their number. Skips workers that are running, or have another revision. Idempotent. */
+    public int reschedule(List<NewDeadline> deadlines) {
+        return calls.reschedule(deadlines);
+    }
+
+    /** Runs, pauses or resumes the selected workers, and returns their number. Idempotent for each command id. */
+    public int control(UUID command, WorkerSelection selection, Control action, long now) {
+        return calls.control(command, selection, action, now);
+    }
+
+    /** Runs a command whose caller waits for the store. A turn that would see a state from this command waits too. */
+    public int runAwaited(IntSupplier command) {
+        return calls.runAwaited(command);
+    }
+
+    @Override
+    protected void terminateSlot(int slot, long now) {
+        WorkerEntry entry = workers.entry(slot);
+        statistics.recordWaitIfOverdue(slot, now);
+        if (entry.attempt() != null) {
+            attempts.addOrphan(workers.name[slot], entry.attempt());
+        }
+        String name = workers.name[slot];
+        lifecycle.terminate(slot, entry, now);
+        messages.giveUpAll(name, MessageHandler.TERMINATED, now);
+    }
+
+    // Messages
+
+    public MessageHandler messages() {
+        return messages;
+    }
+
+    public MailOperations mailOperations() {
+        return new MailOperations(workers, messages, changes);
+    }
+
+    // Turns
+
+    /** Executes an exchange without a watcher, as a backup does. */
+    public Answer exchange(Exchange exchange) {
+        return exchange(exchange, null);
+    }
+
+    /** Ends attempts and begins others. The watcher is ignored unless the exchange comes from the home. */
+    public Answer exchange(Exchange exchange, @Nullable Watcher watcher) {
+        return exchanges.execute(exchange, watcher);
+    }
+
+    @Override
+    public long nextDueAt() {
+        long next =
+                size() == 0 ? super.nextDueAt() : Math.min(workers.deadlines.earliest(), attempts.earliestRevived());
+        return Math.min(next, messages.nextCleanupAt());
+    }
+
+    @Override
+    public boolean isServedBy(UUID member) {
+        return member.equals(exchanges.homeMember()) && home.hasWatcher();
+    }
+
+    /** Tells the watcher that this object is no longer used. */
+    public void discard() {
+        home.announceReplacement();
+    }
+
+    // The outbox
+
+    public OutboxHandler outbox() {
+        return outbox;
+    }
+
+    /**
+     * Applies a row of the outbox at most once. Returns true if the row is applied now or was applied before.
+     *
+     * @param from the {@linkplain SaveLog#storedMark stored mark} before the row was read. If the mark has moved, the row is
+     *     refused, because that save may have deleted the row and its receipt
+     * @param change applies the row, or returns false if the row must wait
+     * @param isFollowed whether the outbox has a later row of this name, for which the next turn must wait
+     */
+    public boolean applyOutboxRow(OutboxReceipt row, Mark from, BooleanSupplier change, boolean isFollowed, long now) {
+        return outbox.apply(row, from, change, isFollowed, now);
+    }
+
+    /** Holds the turn of a worker that was just loaded until its rows of the outbox are applied, because they may terminate it. */
+    public void holdForOutbox(String name) {
+        outbox.holdAfterLoad(name);
+    }
+
+    // The store
+
+    /** Must only be called if the roster has a store. */
+    public SaveLog saveLog() {
+        return changes.log();
+    }
+
+    public SaveLog.Summary summary() {
+        return saveLog().summary(workers);
+    }
+
+    /** Begins a save. Returns null if the store needs nothing. */
+    public @Nullable RosterCheckpoint checkpoint() {
+        return saveLog().checkpoint(this, workers.mailboxes);
+    }
+
+    /**
+     * Compares this replica with the store, and counts the changes that the store has as saved. Idempotent, and harmless if
+     * it arrives late.
+     *
+     * @param known the {@linkplain SaveLog#storedMark stored mark} of this roster before the store was read
+     * @param found the mark that the store had at some time in this epoch of the member list
+     */
+    public SaveLog.Comparison compare(Mark known, Mark found, long epoch) {
+        messages.wakeForSaved(found);
+        SaveLog.Comparison comparison = saveLog().compare(known, found, epoch, workers.mailboxes);
+        home.announceDeadline(workers.deadlines.earliest());
+        return comparison;
+    }
+
+    /** Queues the changes for the next save that were deferred because of {@link #SAVE_PERIOD_MILLIS}. */
+    public void queueDeferredChanges() {
+        changes.queueDeferred();
+    }
+
+    @Override
+    public boolean isLoaded() {
+        return isComparedIn(0);
+    }
+
+    /** See {@link SaveLog#isComparedIn}; true without a store. */
+    public boolean isComparedIn(long epoch) {
+        return changes.isComparedIn(epoch);
+    }
+
+    @Override
+    protected void recordEnlistment(String name) {
+        changes.enlisted(name);
+    }
+
+    @Override
+    protected void recordEnd(WorkerSnapshot ended) {
+        changes.ended(ended);
+    }
+
+    // Statistics
+
+    public Count count() {
+        return statistics.count(mailOperations().count(), bookkeepingBytes() + messages.heapBytes());
+    }
+
+    public RosterBytes bytes() {
+        long dead = workers.mailboxes.deadLetterBytes();
+        long ended = changes.hasStore() ? saveLog().bytesOfEnded() : 0;
+        return new RosterBytes(
+                statistics.count(MailCount.NONE, bookkeepingBytes() + ended).bytes(),
+                messages.heapBytes() - dead,
+                dead);
+    }
+
+    public RosterOverview overview(long now) {
+        return statistics.overview(mailOperations().count(), now);
+    }
+
+    /** The workers that ended last and whose names contain the search text, the oldest first. */
+    public List<WorkerSnapshot> recentlyEnded(String search) {
+        Predicate<String> matches = WorkerSelection.matching(search).selectsName();
+        return statistics.recentlyEnded().stream()
+                .filter(ended -> matches.test(ended.name()))
+                .toList();
+    }
+
+    /** Estimates the heap for one replica of a worker. */
+    public static long heapBytes(String name, byte[] state) {
+        return RosterStatistics.heapBytes(name, state);
+    }
+
+    /** Only the statistics keep how the worker has ended. All tombstones have one cause, so they share one table. */
+    @Override
+    protected void addTombstone(WorkerSnapshot ended) {
+        statistics.recordEnd(ended);
+        super.addTombstone(ended.ended(Tombstone.Cause.TERMINATED, ended.endedAt()));
+    }
+
+    // Replication and merges
+
+    /** The state that a new replica needs besides the {@link #snapshot}. */
+    public WorkerRosterSnapshot extras() {
+        return new WorkerRosterSnapshot(
+                workers.entries(),
+                workers.deferred.toLongArray(),
+                changes.snapshot(),
+                versions.isInMinority(),
+                clock.offset(),
+                changes.recordsUntil,
+                traces.names(),
+                traces.contexts(),
+                attempts.orphanNames(),
+                attempts.orphans(),
+                attempts.stopping(),
+                attempts.isMerged(),
+                dueTurns.blockedByCalls(),
+                dueTurns.lastHandOutAt(),
+                exchanges.homeMember(),
+                exchanges.processes(),
+                exchanges.latestTokens(),
+                statistics.recentlyEnded(),
+                statistics.activityRows(),
+                messages.snapshot());
+    }
+
+    /** Restores a replica. The roster takes over the arrays of the snapshot. */
+    public static WorkerRoster of(RosterSnapshot snapshot, WorkerRosterSnapshot extras) {
+        SaveLog log = extras.saves() == null ? null : new SaveLog(extras.saves());
+        WorkerRoster roster = new WorkerRoster(log, new TurnLoopNotifier());
+        roster.load(snapshot);
+        roster.workers.restore(extras);
+        roster.messages.restore(extras.mail());
+        roster.versions.setInMinority(extras.isInMinority());
+        roster.clock.restore(extras);
+        roster.changes.recordsUntil = extras.recordsUntil();
+        roster.traces.restore(extras);
+        roster.attempts.restore(extras);
+        roster.dueTurns.restore(extras);
+        roster.exchanges.restore(extras);
+        roster.statistics.restore(extras);
+        return roster;
+    }
+
+    /** Only rosters without a store are merged. {@link WorkerEntry#MERGE_ORDER} decides which side's worker wins. */
+    @Override
+    protected Roster mergedWith(Roster roster) {
+        WorkerRoster other = (WorkerRoster) roster;
+        discard();
+        WorkerRoster merged = new WorkerRoster();
+        merged.mergeSides(this, other);
+        merged.statistics.merge(statistics, other.statistics);
+        MailMerge mail = new MailMerge(merged);
+        for (WorkerRoster side : List.of(this, other)) {
+            merged.attempts.merge(side.attempts);
+            merged.exchanges.merge(side.exchanges);
+            mail.add(side, side.messages.snapshot());
+        }
+        merged.messages.restore(mail.result());
+        return merged;
+    }
+}

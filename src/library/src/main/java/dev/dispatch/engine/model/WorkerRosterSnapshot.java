@@ -1,0 +1,39 @@
+package dev.dispatch.engine.model;
+
+import dev.dispatch.engine.model.WorkerEntry.Attempt;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of all parts of a {@link WorkerRoster}. It is sent to a new replica together with the {@link RosterSnapshot}.
+ * A map travels as two arrays, first its keys and then its values.
+ *
+ * @param entries one for each slot
+ * @param deferred the bits of {@link EntryColumns#deferred}
+ * @param saves null without a store
+ */
+@SuppressWarnings("ArrayRecordComponent") // sent, never compared
+public record WorkerRosterSnapshot(
+        WorkerEntry[] entries,
+        long[] deferred,
+        SaveLog.@Nullable Snapshot saves,
+        boolean isInMinority,
+        long clockOffset,
+        long recordsUntil,
+        String[] tracedNames,
+        String[] traces,
+        String[] orphanNames,
+        Attempt[] orphans,
+        List<UUID> stopping,
+        boolean isMerged,
+        Set<String> blockedByCalls,
+        long lastHandOutAt,
+        @Nullable UUID homeMember,
+        UUID[] processes,
+        long[] latestTokens,
+        List<WorkerSnapshot> recentlyEnded,
+        int[] activity,
+        MessageHandler.Snapshot mail) {}

@@ -1,0 +1,175 @@
+package dev.dispatch.engine.model.history;
+
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last attempts of a worker, as an immutable linked list that begins with the latest. A node is called a line.
+ * Equal texts are shared between all workers.
+ *
+ * @param at when the attempt began, in epoch milliseconds
+ * @param count how many attempts in a row this line stands for; the other components describe the last of them
+ * @param host where the attempt ran
+ * @param message the beginning of the failure's message, or the type of the message that was handled or dropped; else null
+ * @param trace the id of the attempt's trace; null if none is kept
+ */
+public record History(
+        long at,
+        int tookMillis,
+        Outcome outcome,
+        int count,
+        String host,
+        @Nullable String message,
+        @Nullable String trace,
+        @Nullable History earlier) {
+    /** The heap for a line without its texts. */
+    public static final int LINE_BYTES = 48;
+
+    private static final int MAX_LINES = 10;
+    private static final int MAX_MESSAGE = 200;
+    private static final int FIELDS = 7;
+
+    /** Successful turns that are less than this time apart share one line. */
+    private static final long FREQUENT_MILLIS = 50_000;
+
+    /** How many lines a failing worker keeps with {@link Detail#MINIMAL}. */
+    private static final int MINIMAL_LINES = 3;
+
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cs}]");
+
+    /** How an attempt has ended. The names are part of the protocol and of stores. */
+    public enum Outcome {
+        COMPLETED,
+        FINISHED,
+        FAILED,
+        /** Its instance ended or ran out of memory. */
+        LOST,
+        /** Has handled a message. */
+        RECEIVED,
+        /** Has dropped a message, because its idempotency key was used. */
+        DUPLICATE
+    }
+
+    /** The level of detail that a roster can afford for each history. */
+    public enum Detail {
+        /** Each attempt that is not frequent. */
+        ALL,
+        /** Failures, and the counts of the turns between them. */
+        FAILURES,
+        /** The latest failures, until a turn succeeds. */
+        MINIMAL
+    }
+
+    /** A line for one attempt. */
+    public static History of(
+            long at, int tookMillis, Outcome outcome, String host, @Nullable String message, @Nullable String trace) {
+        return new History(at, tookMillis, outcome, 1, host, message == null ? null : shorten(message), trace, null);
+    }
+
+    private static String shorten(String message) {
+        String start = message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE - 1) + "…" : message;
+        return CONTROL.matcher(start).replaceAll(" ").intern();
+    }
+
+    /**
+     * Returns a history with this line as its latest. Older lines are combined or dropped to fit the level of detail.
+     */
+    public History after(@Nullable History before, Detail detail) {
+        boolean isSuccess = outcome != Outcome.FAILED && outcome != Outcome.LOST;
+        boolean isRoutine = isSuccess && outcome != Outcome.FINISHED;
+        boolean isCounted = before != null
+                && isRoutine
+                && before.outcome == outcome
+                && Objects.equals(before.message, message)
+                && (detail != Detail.ALL || at - before.at < FREQUENT_MILLIS);
+        History rest = before != null && isCounted ? before.earlier : before;
+        int lines = detail != Detail.MINIMAL ? MAX_LINES : isRoutine ? 1 : MINIMAL_LINES;
+        return new History(
+                at,
+                tookMillis,
+                outcome,
+                before != null && isCounted ? Math.max(before.count, before.count + 1) : 1,
+                host,
+                message,
+                isSuccess && detail != Detail.ALL ? null : trace,
+                rest == null ? null : rest.first(lines - 1));
+    }
+
+    private @Nullable History first(int lines) {
+        if (lines == 0) {
+            return null;
+        }
+        return earlier == null || length(this) <= lines ? this : before(earlier.first(lines - 1));
+    }
+
+    private History before(@Nullable History rest) {
+        return new History(at, tookMillis, outcome, count, host, message, trace, rest);
+    }
+
+    /** This history with another time, duration and count in its latest line. */
+    public History with(long otherAt, int otherMillis, int otherCount) {
+        return new History(otherAt, otherMillis, outcome, otherCount, host, message, trace, earlier);
+    }
+
+    /** Whether another history differs only in the time, duration and count of its latest line. */
+    public boolean isLike(History other) {
+        return outcome == other.outcome
+                && host.equals(other.host)
+                && Objects.equals(message, other.message)
+                && Objects.equals(trace, other.trace)
+                && Objects.equals(earlier, other.earlier);
+    }
+
+    public static int length(@Nullable History history) {
+        return history == null ? 0 : 1 + length(history.earlier);
+    }
+
+    /** The lines of a history, the latest first. */
+    public static Stream<History> lines(@Nullable History history) {
+        return Stream.iterate(history, Objects::nonNull, History::earlier);
+    }
+
+    /** The text that stores and other instances get: the components of each line, separated by tabs. */
+    public static @Nullable String write(@Nullable History history) {
+        if (history == null) {
+            return null;
+        }
+        String line = history.at + "\t" + history.tookMillis + "\t" + history.outcome + "\t" + history.count + "\t"
+                + history.host + "\t" + Objects.toString(history.trace, "") + "\t"
+                + Objects.toString(history.message, "");
+        return history.earlier == null ? line : line + "\n" + write(history.earlier);
+    }
+
+    /** Reads what {@link #write} has returned. A text that somebody has damaged gives null: it must not keep a worker from running. */
+    public static @Nullable History read(@Nullable String text) {
+        if (text == null || text.isEmpty()) {
+            return null;
+        }
+        try {
+            String[] lines = text.split("\n", -1);
+            History history = null;
+            for (int line = Math.min(lines.length, MAX_LINES) - 1; line >= 0; line--) {
+                history = readLine(lines[line].split("\t", FIELDS), history);
+            }
+            return history;
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            System.getLogger(History.class.getName())
+                    .log(System.Logger.Level.DEBUG, "Dropping a history that cannot be read", e);
+            return null;
+        }
+    }
+
+    private static History readLine(String[] fields, @Nullable History earlier) {
+        return new History(
+                Long.parseLong(fields[0]),
+                Integer.parseInt(fields[1]),
+                Outcome.valueOf(fields[2]),
+                Integer.parseInt(fields[3]),
+                fields[4].intern(),
+                fields[6].isEmpty() ? null : fields[6].intern(),
+                fields[5].isEmpty() ? null : fields[5],
+                earlier);
+    }
+}

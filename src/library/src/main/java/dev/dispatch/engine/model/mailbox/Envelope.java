@@ -1,0 +1,82 @@
+package dev.dispatch.engine.model.mailbox;
+
+import java.util.UUID;
+
+/**
+ * A message in a roster, with the state of its delivery. Times are in epoch milliseconds.
+ *
+ * @param position orders the messages of a roster by their arrival
+ * @param dueAt when the next attempt may begin; for a dead letter, when it became one
+ * @param attempts how many have failed
+ * @param failingSince when the first attempt failed; 0 if none has
+ * @param failure why the message waits for a retry, or is a dead letter; else empty
+ */
+public record Envelope(
+        Message message, long position, Status status, long dueAt, int attempts, long failingSince, String failure)
+        implements MailChange {
+
+    /** The names are stored. */
+    public enum Status {
+        WAITING,
+        /** Waits, and has created its worker. That worker takes no scheduled turn yet, because it is removed if the message is a repeat. */
+        CREATING,
+        /** Is a dead letter. */
+        DEAD
+    }
+
+    /** A message that has just arrived. */
+    public Envelope(Message message, long position, Status status, long now) {
+        this(message, position, status, now, 0, 0, "");
+    }
+
+    public UUID id() {
+        return message.id();
+    }
+
+    @Override
+    public String name() {
+        return message.name();
+    }
+
+    @Override
+    public Object identity() {
+        return id();
+    }
+
+    public boolean isDead() {
+        return status == Status.DEAD;
+    }
+
+    public Envelope with(Status other) {
+        return new Envelope(message, position, other, dueAt, attempts, failingSince, failure);
+    }
+
+    public Envelope withBody(byte[] body) {
+        return new Envelope(message.withBody(body), position, status, dueAt, attempts, failingSince, failure);
+    }
+
+    /** Counts a failed attempt. */
+    public Envelope failed(String reason, long retryAt, long now) {
+        return new Envelope(
+                message,
+                position,
+                Status.WAITING,
+                retryAt,
+                Math.max(attempts, attempts + 1),
+                attempts == 0 ? now : failingSince,
+                reason);
+    }
+
+    /** Moves the next attempt without counting a failure. */
+    public Envelope postponed(String reason, long retryAt) {
+        return new Envelope(message, position, status, retryAt, attempts, failingSince, reason);
+    }
+
+    public Envelope dead(String reason, long now) {
+        return new Envelope(message.withoutCaller(), position, Status.DEAD, now, attempts, failingSince, reason);
+    }
+
+    long heapBytes() {
+        return message.heapBytes() + failure.length();
+    }
+}

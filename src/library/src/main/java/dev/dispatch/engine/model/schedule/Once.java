@@ -1,0 +1,43 @@
+package dev.dispatch.engine.model.schedule;
+
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.grid.roster.Roster;
+
+/** One turn after the enlistment, and one after each update. */
+public final class Once extends Timing {
+    public Once() {
+        super(1, 0);
+    }
+
+    @Override
+    public String describe() {
+        return "Once";
+    }
+
+    @Override
+    long first(long now, double spread) {
+        return now;
+    }
+
+    @Override
+    long next(long dueAt, long now) {
+        return Roster.NEVER;
+    }
+
+    @Override
+    long nextAfterUpdate(long dueAt, long lastDueAt, long now) {
+        return now;
+    }
+
+    @Override
+    long nextAfterDeploy(long dueAt, long lastDueAt, long now, double spread) {
+        return lastDueAt == WorkerEntry.NO_TURN ? now : Roster.NEVER;
+    }
+
+    /** An update makes a turn due even if the schedule has not changed. */
+    @Override
+    public Deadline afterUpdate(Deadline before, long lastDueAt, long now) {
+        return afterEnlistment(now, 0);
+    }
+}

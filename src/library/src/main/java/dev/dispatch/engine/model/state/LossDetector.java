@@ -1,0 +1,274 @@
+package dev.dispatch.engine.model.state;
+
+import java.math.BigInteger;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.io.NumberInput;
+import tools.jackson.core.util.JsonParserDelegate;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.jdk.NumberDeserializers;
+import tools.jackson.databind.deser.jdk.PrimitiveArrayDeserializers;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
+import tools.jackson.databind.ext.javatime.deser.InstantDeserializer;
+import tools.jackson.databind.ext.javatime.deser.LocalDateDeserializer;
+import tools.jackson.databind.ext.javatime.deser.LocalDateTimeDeserializer;
+import tools.jackson.databind.ext.javatime.deser.LocalTimeDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalDoubleDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalIntDeserializer;
+import tools.jackson.databind.ext.jdk8.OptionalLongDeserializer;
+import tools.jackson.databind.module.SimpleDeserializers;
+import tools.jackson.databind.type.ArrayType;
+import tools.jackson.databind.type.CollectionType;
+
+/**
+ * Tells {@link ReadReport} when Jackson changes a stored value to fit its type, such as 12.99 to fit a long. It checks each value while
+ * that value is parsed. The application's own deserializers are not checked, so they can convert values on purpose.
+ */
+final class LossDetector extends ValueDeserializerModifier {
+    private interface Rule {
+        boolean holds(Object value, String text);
+    }
+
+    private static final Set<Class<?>> NUMBERS = Set.of(
+            Byte.class,
+            Short.class,
+            Integer.class,
+            Long.class,
+            BigInteger.class,
+            Float.class,
+            Double.class,
+            AtomicInteger.class,
+            AtomicLong.class);
+
+    private static final Map<Object, Rule> TIMES = Map.of(
+            LocalDateDeserializer.INSTANCE, (date, text) -> !text.contains("T"),
+            LocalTimeDeserializer.INSTANCE, (time, text) -> !text.contains("T"),
+            LocalDateTimeDeserializer.INSTANCE, (time, text) -> !text.endsWith("Z"),
+            InstantDeserializer.INSTANT,
+                    (time, text) -> text.endsWith("Z") || text.endsWith("+00:00") || !text.contains("T"));
+
+    private static final Pattern FINER_THAN_MILLIS = Pattern.compile(":\\d\\d\\.\\d{3}0*[1-9]");
+
+    /** Returns the checked deserializers of the types for which Jackson asks no modifier. */
+    static SimpleDeserializers optionalNumbers() {
+        return new SimpleDeserializers(Map.of(
+                OptionalInt.class, new CheckedScalar(new OptionalIntDeserializer(), ExactNumbers::holds),
+                OptionalLong.class, new CheckedScalar(new OptionalLongDeserializer(), ExactNumbers::holds),
+                OptionalDouble.class, new CheckedScalar(new OptionalDoubleDeserializer(), ExactNumbers::holds)));
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyDeserializer(
+            DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
+        return checked(bean.getBeanClass(), deserializer);
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyArrayDeserializer(
+            DeserializationConfig config,
+            ArrayType type,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> deserializer) {
+        Class<?> element = type.getContentType().getRawClass();
+        return deserializer instanceof PrimitiveArrayDeserializers
+                ? new CheckedArray(deserializer, checked(element, NumberDeserializers.find(element)))
+                : deserializer;
+    }
+
+    @Override
+    public ValueDeserializer<?> modifyCollectionDeserializer(
+            DeserializationConfig config,
+            CollectionType type,
+            BeanDescription.Supplier bean,
+            ValueDeserializer<?> deserializer) {
+        return type.isTypeOrSubTypeOf(Set.class) && isStandard(deserializer)
+                ? new CheckedSet(deserializer)
+                : deserializer;
+    }
+
+    @Override
+    public KeyDeserializer modifyKeyDeserializer(DeserializationConfig config, JavaType type, KeyDeserializer keys) {
+        Rule rule = ruleFor(type.getRawClass(), keys);
+        if (rule == null) {
+            return keys;
+        }
+        return new KeyDeserializer() {
+            @Override
+            public @Nullable Object deserializeKey(String text, DeserializationContext context) {
+                Object key = keys.deserializeKey(text, context);
+                if (key != null && !rule.holds(key, text)) {
+                    report(type.getRawClass(), text, context.getParser(), context);
+                }
+                return key;
+            }
+        };
+    }
+
+    private static ValueDeserializer<?> checked(Class<?> type, ValueDeserializer<?> deserializer) {
+        Rule rule = ruleFor(ClassUtils.resolvePrimitiveIfNecessary(type), deserializer);
+        return rule == null ? deserializer : new CheckedScalar(deserializer, rule);
+    }
+
+    private static @Nullable Rule ruleFor(Class<?> type, Object deserializer) {
+        if (!isStandard(deserializer)) {
+            return null;
+        }
+        if (NUMBERS.contains(type)) {
+            return ExactNumbers::holds;
+        }
+        if (type == Boolean.class) {
+            return (flag, text) -> text.equalsIgnoreCase(flag.toString()) || text.equals("0") || text.equals("1");
+        }
+        if (type == Character.class) {
+            return (character, text) -> text.equals(character.toString());
+        }
+        if (Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type)) {
+            return (date, text) -> !FINER_THAN_MILLIS.matcher(text).find();
+        }
+        if (deserializer instanceof BeanDeserializerBase beans
+                && beans.getValueInstantiator().canCreateFromDouble()) {
+            return (wrapper, text) ->
+                    !NumberInput.looksLikeValidNumber(text) || ExactNumbers.holds(Double.valueOf(text), text);
+        }
+        return TIMES.get(deserializer);
+    }
+
+    private static boolean isStandard(Object deserializer) {
+        return deserializer.getClass().getName().startsWith("tools.jackson.databind.");
+    }
+
+    private static void report(Class<?> type, String value, @Nullable JsonParser json, DeserializationContext context) {
+        TokenStreamContext place = json == null ? null : json.streamReadContext();
+        while (place != null && place.currentName() == null) {
+            place = place.getParent();
+        }
+        ReadReport.of(context)
+                .addLoss(
+                        type.getSimpleName() + " cannot hold " + RoundTripDifference.shorten(value),
+                        place == null ? "" : place.currentName() + ": ");
+    }
+
+    private static final class CheckedScalar extends DelegatingDeserializer {
+        private final Rule rule;
+
+        /** Jackson itself refuses an integer that overflows these types, so the most common values need no text. */
+        private final boolean isIntOrLong;
+
+        CheckedScalar(ValueDeserializer<?> standard, Rule rule) {
+            super(standard);
+            this.rule = rule;
+            this.isIntOrLong =
+                    Set.of(int.class, Integer.class, long.class, Long.class).contains(handledType());
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
+            return new CheckedScalar(standard, rule);
+        }
+
+        /** The rules for times know only ISO 8601. In a pattern, T and Z can be literals. */
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            return TIMES.containsKey(_delegatee)
+                            && findFormatOverrides(context, property, handledType())
+                                    .hasPattern()
+                    ? _delegatee.createContextual(context, property)
+                    : super.createContextual(context, property);
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser json, DeserializationContext context) {
+            if ((isIntOrLong && json.hasToken(JsonToken.VALUE_NUMBER_INT))
+                    || !json.currentToken().isScalarValue()) {
+                return _delegatee.deserialize(json, context);
+            }
+            String text = json.getString();
+            Object value = _delegatee.deserialize(json, context);
+            if (value != null && !rule.holds(value, text)) {
+                report(handledType(), text, json, context);
+            }
+            return value;
+        }
+
+        /** A missing field is no loss. For such a field, Jackson calls {@code getAbsentValue} instead. */
+        @Override
+        public @Nullable Object getNullValue(DeserializationContext context) {
+            if (handledType().isPrimitive()) {
+                report(handledType(), "null", context.getParser(), context);
+            }
+            return super.getNullValue(context);
+        }
+    }
+
+    /** Shows each element to a checked deserializer, because Jackson reads an array of primitives without one. */
+    private static final class CheckedArray extends DelegatingDeserializer {
+        private final ValueDeserializer<?> element;
+
+        CheckedArray(ValueDeserializer<?> standard, ValueDeserializer<?> element) {
+            super(standard);
+            this.element = element;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
+            return new CheckedArray(standard, element);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) {
+            JsonParser checking = new JsonParserDelegate(json) {
+                @Override
+                public JsonToken nextToken() {
+                    JsonToken token = json.nextToken();
+                    if (token.isScalarValue()) {
+                        var unused = element.deserialize(json, context);
+                    }
+                    return token;
+                }
+            };
+            return super.deserialize(checking, context);
+        }
+    }
+
+    private static final class CheckedSet extends DelegatingDeserializer {
+        CheckedSet(ValueDeserializer<?> standard) {
+            super(standard);
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> standard) {
+            return new CheckedSet(standard);
+        }
+
+        @Override
+        public Object deserialize(JsonParser json, DeserializationContext context) {
+            TokenStreamContext array = json.hasToken(JsonToken.START_ARRAY) ? json.streamReadContext() : null;
+            Object value = super.deserialize(json, context);
+            if (array != null && value instanceof Set<?> set && set.size() < array.getEntryCount()) {
+                report(Set.class, "equal elements", json, context);
+            }
+            return value;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.StoreException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks up idempotency keys for turns. The lookups that arrive during one query share the next query, so all turns need one connection. */
+final class KeyLookups implements StoredKeys {
+
+    /** For one query, so that a retry fits into the wait of a turn. */
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int MAX_KEYS = 500;
+    private static final long ABSENT = Long.MIN_VALUE;
+
+    private static final Logger log = LoggerFactory.getLogger(KeyLookups.class);
+
+    /** Only the lookup thread touches the outcome. */
+    private static final class Lookup {
+        final KeyTable.Id key;
+
+        @Nullable
+        Long expiresAt;
+
+        @Nullable
+        RuntimeException failure;
+
+        Lookup(KeyTable.Id key) {
+            this.key = key;
+        }
+    }
+
+    private final Database database;
+    private final Supplier<@Nullable String> outage;
+    private final LookupThread thread;
+    private final Set<Lookup> waiting = ConcurrentHashMap.newKeySet();
+
+    KeyLookups(Database database, Supplier<@Nullable String> outage) {
+        this.database = database;
+        this.outage = outage;
+        this.thread = new LookupThread("worker-store-keys-", database.place);
+    }
+
+    @Override
+    public boolean contains(String kind, String name, String key, long now) {
+        if (outage.get() != null) {
+            throw new StoreException(database.place + " is away", false);
+        }
+        Lookup lookup = new Lookup(KeyTable.Id.of(kind, name, key));
+        waiting.add(lookup);
+        try {
+            return thread.call(() -> expiryOf(lookup)) > now;
+        } finally {
+            waiting.remove(lookup);
+        }
+    }
+
+    private long expiryOf(Lookup lookup) {
+        if (lookup.expiresAt == null && lookup.failure == null) {
+            answer(Stream.concat(Stream.of(lookup), waiting.stream())
+                    .distinct()
+                    .limit(MAX_KEYS)
+                    .toList());
+        }
+        if (lookup.failure != null) {
+            throw lookup.failure;
+        }
+        return Objects.requireNonNull(lookup.expiresAt);
+    }
+
+    private void answer(List<Lookup> batch) {
+        batch.forEach(waiting::remove);
+        try {
+            Map<KeyTable.Id, Long> expiries =
+                    query(batch.stream().map(lookup -> lookup.key).toList());
+            batch.forEach(lookup -> lookup.expiresAt = expiries.getOrDefault(lookup.key, ABSENT));
+        } catch (RuntimeException e) {
+            batch.forEach(lookup -> lookup.failure = e);
+        }
+    }
+
+    private Map<KeyTable.Id, Long> query(List<KeyTable.Id> keys) {
+        try {
+            return KeyTable.findExpiries(database, keys);
+        } catch (StoreException e) {
+            log.debug("A lookup of keys failed, perhaps on a stale connection; retrying once", e);
+            database.reconnectAfter(e);
+            return KeyTable.findExpiries(database, keys);
+        }
+    }
+
+    void close() {
+        thread.close();
+    }
+}

@@ -1,0 +1,185 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.Upsert;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.simple.JdbcClient;
+
+/** The rows of {@code dispatch_messages}, which has waiting messages and dead letters. */
+final class MessageTable {
+
+    static final Upsert UPSERT = new Upsert(
+            "dispatch_messages",
+            "id, kind, roster, arrival, name, status, message_type, body, idempotency_key, sent_at, trace, due_at, failures, failing_since, failure",
+            1);
+
+    /** For a dead letter whose body is only in the store. */
+    static final Upsert UPSERT_WITHOUT_BODY = UPSERT.keeping("body");
+
+    /** The body of a dead letter whose row the store has lost, as in a restore. */
+    private static final String LOST_BODY = "null";
+
+    private static final String BYTES = "CASE WHEN status = 'DEAD' THEN 0 ELSE octet_length(body) END";
+
+    static final String SUM_BYTES = """
+            SELECT sum(%s + %s + octet_length(name) + coalesce(octet_length(failure), 0)) FROM dispatch_messages WHERE kind = ? AND roster = ?""".formatted(Message.FIXED_BYTES, BYTES);
+
+    private static final String SELECT_PAGE = UPSERT.select()
+            .replace(
+                    "body",
+                    "%1$s AS bytes, CASE WHEN %1$s BETWEEN 1 AND :bytes THEN body END AS body".formatted(BYTES));
+
+    private static final long BEFORE_ARRIVALS = -1;
+
+    private record Row(RosterId roster, Envelope envelope, long bytes) {}
+
+    private MessageTable() {}
+
+    static @Nullable Object[] write(RosterId roster, Envelope envelope) {
+        Message message = envelope.message();
+        return new @Nullable Object[] {
+            message.id().toString(),
+            roster.kind(),
+            roster.key(),
+            envelope.position(),
+            message.name(),
+            envelope.status().name(),
+            EscapedText.escape(message.type()),
+            message.hasBody() ? new String(message.body(), StandardCharsets.UTF_8) : LOST_BODY,
+            EscapedText.escape(message.key()),
+            message.sentAt(),
+            EscapedText.escape(message.trace()),
+            envelope.dueAt(),
+            envelope.attempts(),
+            envelope.failingSince() == 0 ? null : envelope.failingSince(),
+            envelope.failure().isEmpty() ? null : EscapedText.escape(envelope.failure())
+        };
+    }
+
+    private static Row read(ResultSet row) throws SQLException {
+        Message message = new Message(
+                readId(row),
+                row.getString("name"),
+                Objects.requireNonNull(EscapedText.unescape(row.getString("message_type"))),
+                Objects.toString(row.getString("body"), "").getBytes(StandardCharsets.UTF_8),
+                EscapedText.unescape(row.getString("idempotency_key")),
+                row.getLong("sent_at"),
+                EscapedText.unescape(row.getString("trace")),
+                null);
+        Envelope envelope = new Envelope(
+                message,
+                row.getLong("arrival"),
+                Envelope.Status.WAITING,
+                row.getLong("due_at"),
+                row.getInt("failures"),
+                row.getLong("failing_since"),
+                Objects.requireNonNullElse(EscapedText.unescape(row.getString("failure")), ""));
+        return new Row(
+                new RosterId(row.getString("kind"), row.getInt("roster")),
+                withStatus(envelope, row.getString("status")),
+                row.getLong("bytes"));
+    }
+
+    private static Envelope withStatus(Envelope envelope, String status) {
+        try {
+            return envelope.with(Envelope.Status.valueOf(status));
+        } catch (IllegalArgumentException e) {
+            return envelope.dead("The store has the unknown status " + status, envelope.dueAt());
+        }
+    }
+
+    private static UUID readId(ResultSet row) throws SQLException {
+        String id = row.getString("id");
+        try {
+            return UUID.fromString(id);
+        } catch (IllegalArgumentException e) {
+            throw new StoreException(
+                    "dispatch_messages has the id %s, which is no UUID; correct or delete that row".formatted(id),
+                    true);
+        }
+    }
+
+    /** The removals that would delete all stored messages of a roster. */
+    static List<RemovedMessage> removalsOfAll(Database database, RosterId roster) {
+        return database.query(jdbc -> jdbc.query(
+                "SELECT name, id FROM dispatch_messages WHERE kind = ? AND roster = ?",
+                (row, index) -> new RemovedMessage(row.getString("name"), readId(row)),
+                roster.kind(),
+                roster.key()));
+    }
+
+    /** See {@link StoreReader#findBodies}. */
+    static Map<UUID, byte[]> findBodies(Database database, List<UUID> ids) {
+        return database.query(jdbc -> {
+            Map<UUID, byte[]> bodies = new HashMap<>();
+            JdbcClient.create(jdbc)
+                    .sql("SELECT id, body FROM dispatch_messages WHERE id IN (:ids)")
+                    .param("ids", ids.stream().map(UUID::toString).toList())
+                    .query(row -> {
+                        String body = row.getString("body");
+                        if (!body.equals(LOST_BODY)) {
+                            bodies.put(readId(row), body.getBytes(StandardCharsets.UTF_8));
+                        }
+                    });
+            return bodies;
+        });
+    }
+
+    /** Gives these rosters their messages in the order of arrival, by keyset pagination. The bodies of dead letters stay in the store. */
+    static void load(Database database, Map<RosterId, WorkerRoster> rosters, Runnable afterFullPage) {
+        NavigableMap<RosterId, WorkerRoster> rest = new TreeMap<>(rosters);
+        PageSize size = new PageSize();
+        long after = BEFORE_ARRIVALS;
+        while (!rest.isEmpty()) {
+            PageSize.Page<Row> page = readPage(database, rest.firstKey(), after, size);
+            for (Row row : page.rows()) {
+                WorkerRoster roster = rest.get(row.roster());
+                if (roster != null) {
+                    roster.messages().restore(row.envelope());
+                }
+            }
+            if (page.isFull()) {
+                Row last = page.last();
+                rest.headMap(last.roster()).clear();
+                after = rest.containsKey(last.roster()) ? last.envelope().position() : BEFORE_ARRIVALS;
+                afterFullPage.run();
+            } else if (database.dialect().pagesWithinFirstColumn()) {
+                rest.headMap(new RosterId(rest.firstKey().kind(), Integer.MAX_VALUE))
+                        .clear();
+                after = BEFORE_ARRIVALS;
+            } else {
+                rest.clear();
+            }
+        }
+    }
+
+    private static PageSize.Page<Row> readPage(Database database, RosterId first, long after, PageSize size) {
+        Dialect dialect = database.dialect();
+        String select = SELECT_PAGE + "WHERE " + dialect.afterKey("kind", "roster", "arrival")
+                + " ORDER BY kind, roster, arrival";
+        return size.read(
+                (rows, bytes) -> database.queryByIndex(jdbc -> JdbcClient.create(dialect.committedOnly(jdbc))
+                        .sql(select + dialect.limit(rows))
+                        .params(Map.of("kind", first.kind(), "roster", first.key(), "arrival", after, "bytes", bytes))
+                        .query((row, index) -> read(row))
+                        .list()),
+                Row::bytes);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StoreLocation;
+import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.grid.sql.ConnectionPool;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.sql.TableNames;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+
+/**
+ * The ways in which an instance reaches its store. They use separate connections, so that a long save delays neither a heartbeat nor a
+ * lookup. None of them connects before it is used.
+ *
+ * @param saves loads and saves rosters, and reads the outbox
+ * @param heartbeats serves the {@link InstanceTable}, with a short timeout
+ * @param lookups serves the {@link StoreReader}
+ * @param keys serves the {@link KeyLookups}, with a short timeout
+ */
+record StoreConnections(Database saves, Database heartbeats, Database lookups, Database keys) {
+    /** For a store in the database of the application. */
+    static StoreConnections to(DataSource bean, TableNames names) {
+        return of(
+                new ApplicationDatabase(bean).withTables(names),
+                new ApplicationDatabase(bean, InstanceTable.TIMEOUT).withTables(names),
+                new ApplicationDatabase(bean, KeyLookups.TIMEOUT).withTables(names));
+    }
+
+    /** For a store with a file or URL of its own. */
+    static StoreConnections to(StoreLocation location, DispatchProperties.Store settings, TableNames names) {
+        String place = location.toString();
+        if (location.file() != null) {
+            // All share one pool, because all connections must be reopened together if somebody replaces the file
+            Database file = new Database(ConnectionPool.to(location, settings, true), Dialect.SQLITE, place, names);
+            return new StoreConnections(file, file, file, file);
+        }
+        Supplier<Database> server = () ->
+                new Database(ConnectionPool.to(location, settings), Dialect.POSTGRESQL, place, names).onlyOnPrimary();
+        return of(server.get(), server.get(), server.get());
+    }
+
+    private static StoreConnections of(Database saves, Database heartbeats, Database keys) {
+        return new StoreConnections(
+                saves,
+                heartbeats.withStrictTimeout(InstanceTable.TIMEOUT),
+                saves.withoutIdleConnections(),
+                keys.withStrictTimeout(KeyLookups.TIMEOUT));
+    }
+
+    void close() {
+        keys.disconnect();
+        heartbeats.disconnect();
+        saves.disconnect();
+    }
+}

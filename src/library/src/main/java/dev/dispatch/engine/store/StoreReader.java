@@ -1,0 +1,83 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.store.outbox.OutboxBacklog;
+import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+
+/** Looks up what only the store knows: ended workers, the bodies of dead letters, and the backlog of the outbox. Thread-safe. */
+public final class StoreReader {
+
+    private final Database database;
+    private final WorkerQueries queries;
+
+    private final LookupThread lookups;
+
+    StoreReader(Database database) {
+        this.database = database;
+        this.queries = new WorkerQueries(database);
+        this.lookups = new LookupThread("worker-store-lookup-", database.place);
+    }
+
+    /**
+     * The latest worker of a name, if it has ended at or after {@code since}.
+     *
+     * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
+     */
+    public Optional<WorkerSnapshot> findEnded(String kind, int roster, String name, long since) {
+        return matchesNoName(name)
+                ? Optional.empty()
+                : lookUp(() -> queries.find(new RosterId(kind, roster), name))
+                        .filter(worker -> !worker.isAlive() && worker.endedAt() >= since);
+    }
+
+    /**
+     * A page of the workers that have ended at or after {@code since}, latest first. Only the first 10,000 matches are counted and listed.
+     *
+     * @param search part of the name, case-insensitive; empty for all
+     * @param page from 0
+     * @throws WorkersUnavailableException if the database fails, or does not answer within 10 s
+     */
+    public Roster.Slice listEnded(String kind, String search, long since, int page, int size) {
+        return matchesNoName(search)
+                ? new Roster.Slice(0, 0, List.of())
+                : lookUp(() -> queries.listEnded(kind, search, since, page, size));
+    }
+
+    /** What waits in the outbox, for all kinds. Fails as {@link #findEnded} does. */
+    public List<OutboxBacklog> outboxBacklog() {
+        return lookUp(new OutboxTable(database)::backlog);
+    }
+
+    /** The bodies of those messages that the store has. Fails as {@link #findEnded} does. */
+    public Map<UUID, byte[]> findBodies(List<UUID> messages) {
+        return messages.isEmpty() ? Map.of() : lookUp(() -> MessageTable.findBodies(database, messages));
+    }
+
+    /** Whether no valid name can contain this text. A database may refuse such a text as a parameter. */
+    private static boolean matchesNoName(String text) {
+        return text.codePointCount(0, text.length()) > WorkerName.MAX_LENGTH || text.contains("\0");
+    }
+
+    private <T> T lookUp(Callable<T> query) {
+        try {
+            return lookups.call(query);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    void close() {
+        lookups.close();
+    }
+}

@@ -1,0 +1,229 @@
+package dev.dispatch.engine.store;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.cluster.DurableCallClient;
+import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.RelayNotifier;
+import dev.dispatch.engine.store.save.CommitLoop;
+import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.settings.StoreLocation;
+import dev.dispatch.grid.sql.StoreException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * The store of an application. It connects the tables, the outbox and the {@link CommitLoop}, which loads and saves the rosters
+ * of this instance.
+ *
+ * <p>The engine calls {@link #open}, {@link #connect} and {@link #start} in this order, and at the end {@link #stop} and {@link
+ * #close}.
+ */
+public final class WorkerStore {
+
+    private final WorkerTable table;
+    private final CommitStatus status;
+    private final CommitLoop loop;
+    private final StoreConnections connections;
+    private final InstanceTable instances;
+    private final StoreReader reader;
+    private final KeyLookups keys;
+    private final @Nullable OutboxInserter outbox;
+    private @Nullable Acknowledgments acknowledgments;
+
+    WorkerStore(
+            StoreConnections connections,
+            WorkerTable table,
+            @Nullable OutboxInserter outbox,
+            DispatchProperties.Store settings,
+            CommitStatus status,
+            ErrorHandler failures) {
+        this.connections = connections;
+        this.table = table;
+        this.outbox = outbox;
+        this.status = status;
+        this.loop = new CommitLoop(
+                table, settings.acknowledge(), status, failures, InstantSource.system(), System::nanoTime);
+        this.instances = new InstanceTable(new WorkerSchema(connections.heartbeats(), settings.initializeSchema()));
+        this.reader = new StoreReader(connections.lookups());
+        this.keys = new KeyLookups(connections.keys(), status::outage);
+    }
+
+    /**
+     * Opens the configured store; empty if there is none. A database that does not answer is tried again later.
+     *
+     * @param application the beans of the application if its database is the store; else null
+     */
+    public static Optional<WorkerStore> open(
+            DispatchProperties properties, @Nullable BeanFactory application, TaskFailures failures) {
+        if (application == null && StoreLocation.of(properties).isEmpty()) {
+            return Optional.empty();
+        }
+        if (!ClassUtils.isPresent("org.springframework.jdbc.core.JdbcTemplate", WorkerStore.class.getClassLoader())) {
+            throw new StartRefusedException(
+                    "A store needs the JDBC classes of Spring; add the dependency org.springframework:spring-jdbc");
+        }
+        String cluster = properties.cluster().name();
+        DispatchProperties.Store settings = properties.store();
+        StoreConnections connections;
+        OutboxInserter outbox = null;
+        if (application != null) {
+            DataSource bean = DataSourceBeans.choose(application, settings);
+            DataSourceBeans.awaitMigrations(application);
+            connections = StoreConnections.to(bean, WorkerSchema.names(cluster));
+            outbox = new OutboxInserter(connections.saves(), bean);
+        } else {
+            connections = StoreConnections.to(
+                    StoreLocation.of(properties).orElseThrow(), settings, WorkerSchema.names(cluster));
+        }
+        WorkerTable table =
+                new WorkerTable(new WorkerSchema(connections.saves(), settings.initializeSchema()), cluster);
+        CommitStatus status = new CommitStatus(failures.meters());
+        failures.meters()
+                .gauge(
+                        "dispatch.store.durable",
+                        "0 while the store is away, so that calls are refused or not durable; else 1",
+                        null,
+                        () -> status.outage() == null ? 1 : 0);
+        failures.meters()
+                .gauge(
+                        "dispatch.store.thinned",
+                        "1 while this instance takes too many turns to save them within a second; else 0",
+                        null,
+                        () -> status.thinsOutTurns() ? 1 : 0);
+        WorkerStore store = new WorkerStore(connections, table, outbox, settings, status, failures.of("store"));
+        return Optional.of(store.opened());
+    }
+
+    /** Does not connect until it is used. */
+    public InstanceTable instanceTable() {
+        return instances;
+    }
+
+    public StoredKeys keys() {
+        return keys;
+    }
+
+    public StoreReader reader() {
+        return reader;
+    }
+
+    /** Lets calls reach this store; to be called before {@link #start}. */
+    public void connect(HazelcastInstance member, Instances cluster, Acknowledgments acknowledgments, HeapBudget heap) {
+        this.acknowledgments = acknowledgments;
+        loop.connect(cluster, acknowledgments, heap);
+        member.getUserContext().put(Committer.KEY, loop);
+    }
+
+    /** For an isolated test, which must not fence others that have the same kinds in this store. */
+    public void isolate() {
+        table.isolate();
+    }
+
+    WorkerStore opened() {
+        try {
+            loop.open();
+            return this;
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** The states of up to 20 living workers of a kind; none if the database does not answer. Must be called before {@link #start}. */
+    public List<byte[]> sampleStates(String kind) {
+        try {
+            return status.failure() == null ? new WorkerQueries(connections.saves()).sample(kind) : List.of();
+        } catch (StoreException e) {
+            status.failed(String.valueOf(e.getMessage()));
+            return List.of();
+        }
+    }
+
+    /**
+     * Begins to load and save the workers of these kinds. Both maps may grow later.
+     *
+     * @param keepEnded how long the ended workers of each kind can be found
+     */
+    public void start(Map<String, KindRosters> kinds, Map<String, Duration> keepEnded) {
+        table.setKinds(keepEnded);
+        // All kinds share the same partitions, so the rosters of any kind reach all owners
+        kinds.values().stream()
+                .findAny()
+                .map(RelayNotifier::new)
+                .ifPresent(owners -> loop.setFollowUpListener(owners::wake));
+        loop.serve(kinds);
+        loop.start();
+    }
+
+    public CommitLoop commitLoop() {
+        return loop;
+    }
+
+    /** Returns an access to the rosters of a kind whose calls wait for this store. Requires {@link #connect}. */
+    public RosterAccess durableCalls(String kind, KindRosterClient client) {
+        return new DurableCallClient(kind, client, Objects.requireNonNull(acknowledgments));
+    }
+
+    /** Null unless the store is the database of the application. */
+    public @Nullable OutboxInserter outbox() {
+        return outbox;
+    }
+
+    /** Begins to apply the rows of the outbox. Each type of store has such rows, because saves write the follow-ups of turns there. */
+    public void startRelay(Map<String, OutboxRelay.Kind> kinds) {
+        loop.setRelay(new OutboxRelay(
+                new OutboxTable(connections.saves()),
+                KeyTable.readerForRelay(connections.saves()),
+                kinds,
+                InstantSource.system()));
+    }
+
+    /** The file, URL or database, for messages. */
+    public String place() {
+        return connections.saves().place;
+    }
+
+    public CommitStatus status() {
+        return status;
+    }
+
+    /** See {@link CommitLoop#awaitLoaded}. */
+    public void awaitLoaded() {
+        loop.awaitLoaded();
+    }
+
+    /** Saves all unsaved changes. Turns must have ended. */
+    public void stop() {
+        loop.stop(() -> false); // others may be stopping, too
+    }
+
+    /** Disconnects, and ends the threads of the store without a last save. */
+    public void close() {
+        reader.close();
+        keys.close();
+        loop.abort();
+        connections.close();
+    }
+}

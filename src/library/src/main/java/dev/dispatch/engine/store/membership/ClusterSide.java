@@ -1,0 +1,95 @@
+package dev.dispatch.engine.store.membership;
+
+import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The side of a possible split on which this instance is: the members in its view, and the rules by which they become the member list.
+ *
+ * @param view of this instance, by member id
+ * @param lite the listed processes that held no data when this instance last saw them
+ */
+record ClusterSide(MembershipSnapshot snapshot, Map<UUID, Peer> view, Set<UUID> lite) {
+    /** How long a side with less than half waits for a larger side to replace the list. There may be no larger side, so the wait must end. */
+    static final Duration MINORITY_DELAY = Duration.ofSeconds(10);
+
+    /** A side with too few instances to act waits this much longer, so that a side with enough instances goes first. */
+    private static final Duration HEAD_START = Duration.ofSeconds(2);
+
+    static Set<UUID> processes(Map<UUID, Peer> members) {
+        return members.values().stream().map(Peer::process).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The listed processes that may be alive, and are not in the view. */
+    List<UUID> missing() {
+        return snapshot.livingOutside(processes(view));
+    }
+
+    boolean hasListedMember() {
+        return processes(view).stream().anyMatch(snapshot.list()::contains);
+    }
+
+    /**
+     * The members that this instance proposes as the next list, by id. A member of the view that is listed or holds data is always among
+     * them. So the list cannot change while such a member is out of reach, or has yet to drop its stale rosters.
+     */
+    Map<UUID, Peer> proposal() {
+        // A loss is recorded first, so that no new instance can delay a failover
+        boolean admitsNewMembers = hasListedMember()
+                ? processes(view).containsAll(snapshot.list().processes())
+                : missing().isEmpty();
+        Map<UUID, Peer> members = new LinkedHashMap<>(view);
+        members.values()
+                .removeIf(peer -> !snapshot.list().contains(peer.process())
+                        && !peer.holdsData()
+                        && !(admitsNewMembers && asksToJoin(peer.process())));
+        return members;
+    }
+
+    /** An instance with another store, or with a competitor, never reports a view in this database. */
+    private boolean asksToJoin(UUID process) {
+        return process.equals(snapshot.self())
+                ? snapshot.competitors().isEmpty()
+                : !snapshot.reportOf(process).isEmpty() && !snapshot.hasMissedHeartbeats(process);
+    }
+
+    /** The other {@link #proposal proposed} members that have not reported the same members in this epoch. */
+    List<UUID> unconfirmed() {
+        Set<UUID> members = processes(proposal());
+        return members.stream()
+                .filter(process -> !process.equals(snapshot.self())
+                        && !snapshot.reportOf(process).equals(members))
+                .sorted()
+                .toList();
+    }
+
+    /** Whether this side has at least half of the living listed instances that hold data. It may then replace the list at once. */
+    boolean hasHalf() {
+        return missing().isEmpty()
+                || (hasListedMember()
+                        && listedDataMembers()
+                                >= missing().stream()
+                                        .filter(process -> !lite.contains(process))
+                                        .count());
+    }
+
+    /** How long the list must stay unchanged until this side may replace it. {@code minimum} instances with data are needed to act. */
+    Duration takeoverDelay(int minimum) {
+        if (hasHalf()) {
+            return Duration.ZERO;
+        }
+        return listedDataMembers() >= minimum ? MINORITY_DELAY : MINORITY_DELAY.plus(HEAD_START);
+    }
+
+    private long listedDataMembers() {
+        return view.values().stream()
+                .filter(peer -> peer.holdsData() && snapshot.list().contains(peer.process()))
+                .count();
+    }
+}

@@ -1,0 +1,125 @@
+package dev.dispatch.engine.store.membership;
+
+import dev.dispatch.engine.store.InstanceTable.Identity;
+import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/**
+ * Tells from the heartbeats in the database which instances are dead, so that no side waits for them. It does not remove members from the
+ * view; Hazelcast does that. Not thread-safe.
+ *
+ * <p>An instance is dead if it has stopped gracefully, if its process is known to be gone, or if its heartbeat has timed out. Only the steady
+ * clock of this instance measures that. The time in a heartbeat is just a number that changes, because the clock of the database can step.
+ */
+final class DeadInstanceDetector {
+    /** How long this instance must see a heartbeat stand still. */
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    /** Well above the 6 s within which a live instance writes again: the timeout of a statement, and one interval. */
+    static final Duration MIN_OBSERVATION = Duration.ofSeconds(10);
+
+    /** A heartbeat that is younger outweighs all signs that its process is gone, because two hosts can have the same name or private address. */
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /**
+     * What this instance has seen of a heartbeat. The times are its own {@code nanoTime}.
+     *
+     * @param value the content of the last heartbeat
+     * @param timeoutFrom when it last changed, or its instance was last a member
+     */
+    record Pulse(long value, long firstReadAt, long changedAt, long timeoutFrom, boolean hasChanged) {
+        private Pulse next(long latest, boolean isMember, long now) {
+            return latest != value
+                    ? new Pulse(latest, firstReadAt, now, now, true)
+                    : new Pulse(value, firstReadAt, changedAt, isMember ? now : timeoutFrom, hasChanged);
+        }
+    }
+
+    private final LongPredicate isRunning;
+    private final Map<UUID, Pulse> pulses = new HashMap<>();
+
+    /** The processes whose rows the database may have lost, each with the time when that was noticed. */
+    private final Map<UUID, Long> lostRows = new HashMap<>();
+
+    /** {@code isRunning} says whether this host has a process with an id. */
+    DeadInstanceDetector(LongPredicate isRunning) {
+        this.isRunning = isRunning;
+    }
+
+    /** Begins anew: while the database was away, no instance could write a heartbeat. */
+    void reset(long now) {
+        pulses.replaceAll((process, old) -> new Pulse(old.value(), old.firstReadAt(), now, now, old.hasChanged()));
+    }
+
+    /** As of the last {@link #findDead}, by process. */
+    Map<UUID, Pulse> pulses() {
+        return Map.copyOf(pulses);
+    }
+
+    /** Notes that the database may have lost the rows of these processes. For a while, a missing row then does not mean a graceful stop. */
+    void expectRows(Set<UUID> processes, long now) {
+        processes.forEach(process -> lostRows.put(process, now));
+    }
+
+    /** The listed processes that have stopped gracefully, which deletes the row. */
+    List<UUID> findStopped(Set<UUID> listed, Set<UUID> withRow, long now) {
+        lostRows.keySet().removeAll(withRow);
+        lostRows.values().removeIf(noticedAt -> now - noticedAt >= MIN_OBSERVATION.toNanos());
+        return listed.stream()
+                .filter(process -> !withRow.contains(process) && !lostRows.containsKey(process))
+                .toList();
+    }
+
+    /**
+     * Finds the dead among the rows, which were read at the {@code nanoTime} {@code now}. The heartbeats of the {@code members} in the view
+     * never time out, because these instances may only lack the database.
+     */
+    Set<UUID> findDead(List<InstanceRow> rows, InstanceRow self, Set<UUID> members, long now) {
+        pulses.keySet().retainAll(rows.stream().map(InstanceRow::process).toList());
+        for (InstanceRow row : rows) {
+            pulses.merge(
+                    row.process(),
+                    new Pulse(row.seenAt(), now, now, now, false),
+                    (before, first) -> before.next(row.seenAt(), members.contains(row.process()), now));
+        }
+        Set<UUID> dead = new HashSet<>();
+        for (InstanceRow row : rows) {
+            boolean isGone = now - pulse(row).changedAt() >= RECENT_NANOS
+                    && (hasExitedOnThisHost(row.identity(), self.identity())
+                            || rows.stream().anyMatch(other -> hasTakenAddress(other, row)));
+            if (isGone || now - pulse(row).timeoutFrom() >= TIMEOUT.toNanos()) {
+                dead.add(row.process());
+            }
+        }
+        return dead;
+    }
+
+    private Pulse pulse(InstanceRow row) {
+        return Objects.requireNonNull(pulses.get(row.process()));
+    }
+
+    private boolean hasExitedOnThisHost(Identity other, Identity self) {
+        return LocalProcesses.shareHost(other, self) && !isRunning.test(other.pid());
+    }
+
+    /** Whether a later instance listens where another one did. Two that have run side by side are on different networks. */
+    private boolean hasTakenAddress(InstanceRow later, InstanceRow row) {
+        InetSocketAddress address = row.address();
+        return address != null
+                && address.equals(later.address())
+                && pulse(later).changedAt() - pulse(row).changedAt() > 0
+                && pulse(row).changedAt() - pulse(later).firstReadAt() < RECENT_NANOS
+                && (!address.getAddress().isLoopbackAddress()
+                        || later.identity().host().equals(row.identity().host()));
+    }
+}

@@ -1,0 +1,177 @@
+package dev.dispatch.engine.store.membership;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.cluster.MembershipListener;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ExecutorConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceAware;
+import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.MemberReset;
+import dev.dispatch.grid.member.MemberShutdownState;
+import dev.dispatch.grid.member.RecordCodec;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The Hazelcast member of this instance. Thread-safe. */
+final class HazelcastMember implements LocalMember {
+    private static final String EXECUTOR = "membership";
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * The answer to a ping.
+     *
+     * @param actsWithSender see {@link MemberListPermits#actsWith}
+     * @param seenAt the last heartbeat that the instance has written; 0 if it lacks the database, or has stopped
+     */
+    record Pong(boolean actsWithSender, long seenAt) {}
+
+    private record Responder(Function<UUID, Pong> answers) {}
+
+    private record View(Set<Member> members, Map<UUID, Peer> peers) {}
+
+    private final UUID self;
+    private final Cluster cluster;
+    private final MemberShutdownState state;
+    private final RemoteExecutor questions;
+    private final CompletionStage<MemberReset> reset;
+    private volatile View view = new View(Set.of(), Map.of());
+
+    /** {@code reset} completes when the member may be reset. */
+    HazelcastMember(HazelcastInstance hazelcast, CompletionStage<MemberReset> reset) {
+        // Has a thread only while pings are sent
+        Executor sender = new ThreadPoolExecutor(
+                0,
+                1,
+                1,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> RemoteExecutor.daemon("membership-ping", task));
+        this.cluster = hazelcast.getCluster();
+        this.self = process(cluster.getLocalMember());
+        this.state = new MemberShutdownState(hazelcast);
+        this.questions = new RemoteExecutor(hazelcast, EXECUTOR, TIMEOUT, sender);
+        this.reset = reset;
+    }
+
+    /** {@code answers} gets the process of each instance that pings this one. */
+    static void configure(Config config, Function<UUID, Pong> answers) {
+        config.addExecutorConfig(new ExecutorConfig(EXECUTOR, 1).setStatisticsEnabled(false));
+        config.getUserContext().put(EXECUTOR, new Responder(answers));
+        CompactType.register(
+                config,
+                List.of(
+                        RecordCodec.recordType("dispatch.pong", Pong.class),
+                        new CompactType<>(
+                                "dispatch.ping",
+                                new Ping(new UUID(0, 0)),
+                                in -> new Ping(UUID.fromString(in.readString("sender"))),
+                                (out, ping) -> out.writeString("sender", ping.sender.toString()))));
+    }
+
+    static UUID process(Member member) {
+        return UUID.fromString(member.getAttribute(MemberConfig.PROCESS));
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // Hazelcast replaces the set, and equal members can differ in what they hold
+    public Map<UUID, Peer> view() {
+        Set<Member> members = cluster.getMembers();
+        View last = view;
+        if (members == last.members()) {
+            return last.peers();
+        }
+        Map<UUID, Peer> peers = new LinkedHashMap<>();
+        // A version with another protocol can join by a stored address. It must never be listed, because it would get
+        // rosters
+        members.stream()
+                .filter(member -> MemberConfig.haveSameProtocol(member, cluster.getLocalMember()))
+                .forEach(member -> peers.put(member.getUuid(), new Peer(process(member), !member.isLiteMember())));
+        View next = new View(members, peers.equals(last.peers()) ? last.peers() : peers);
+        view = next;
+        return next.peers();
+    }
+
+    /** Calls a listener when a member has joined or left. */
+    void onViewChange(Runnable listener) {
+        cluster.addMembershipListener(new MembershipListener() {
+            @Override
+            public void memberAdded(MembershipEvent event) {
+                listener.run();
+            }
+
+            @Override
+            public void memberRemoved(MembershipEvent event) {
+                listener.run();
+            }
+        });
+    }
+
+    @Override
+    public boolean isLeaving() {
+        return state.isLeaving();
+    }
+
+    @Override
+    public boolean isCallerOnly() {
+        return MemberConfig.isCallerOnly(cluster.getLocalMember());
+    }
+
+    @Override
+    public CompletionStage<Boolean> ping(UUID member) {
+        return ask(member).thenApply(Pong::actsWithSender);
+    }
+
+    CompletableFuture<Pong> ask(UUID member) {
+        return questions.ask(member, new Ping(self));
+    }
+
+    /** The oldest member, unless that is this one. */
+    Optional<Member> oldestOther() {
+        return cluster.getMembers().stream().findFirst().filter(member -> !member.localMember());
+    }
+
+    @Override
+    public CompletionStage<?> rejoin(List<InetSocketAddress> listed) {
+        return reset.thenCompose(allowed -> allowed.rejoin(listed));
+    }
+
+    /** Runs at the member that is asked. */
+    private static final class Ping implements Callable<@Nullable Pong>, HazelcastInstanceAware {
+        private final UUID sender;
+        private @Nullable Responder responder;
+
+        Ping(UUID sender) {
+            this.sender = sender;
+        }
+
+        @Override
+        public void setHazelcastInstance(HazelcastInstance hazelcast) {
+            responder = (Responder) hazelcast.getUserContext().get(EXECUTOR);
+        }
+
+        @Override
+        public @Nullable Pong call() {
+            return responder == null ? null : responder.answers().apply(sender);
+        }
+    }
+}

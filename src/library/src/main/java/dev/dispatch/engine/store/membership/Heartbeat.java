@@ -1,0 +1,214 @@
+package dev.dispatch.engine.store.membership;
+
+import dev.dispatch.engine.store.InstanceTable;
+import dev.dispatch.engine.store.InstanceTable.ClusterRow;
+import dev.dispatch.engine.store.InstanceTable.Contents;
+import dev.dispatch.engine.store.InstanceTable.Identity;
+import dev.dispatch.engine.store.InstanceTable.InstanceRow;
+import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.grid.sql.StoreException;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the heartbeat of this instance to the database, and reads a {@link MembershipSnapshot} of all instances. Only one thread may call {@link
+ * #beat} and {@link #deregister}; any thread may call the other methods.
+ */
+public final class Heartbeat {
+    static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** A longer gap between the answers to two heartbeats may have been an outage. */
+    static final Duration MAX_GAP = Duration.ofSeconds(4);
+
+    private static final int SECRET_BYTES = 32;
+    private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
+
+    final Identity self;
+    final InstanceTable table;
+
+    private final DeadInstanceDetector detector;
+    private final LongSupplier nanoTime;
+
+    /** The {@code nanoTime} at which the last read ended. */
+    private long answeredAt;
+
+    private volatile @Nullable MembershipSnapshot latest;
+    private volatile OptionalLong failedAt = OptionalLong.empty();
+    private volatile boolean hasSeenCrash;
+    private volatile @Nullable String secret;
+    private volatile List<String> hosts = List.of();
+    private volatile @Nullable InetSocketAddress address;
+
+    /** {@code isRunning} says whether this host has a process with an id. */
+    public Heartbeat(Identity self, InstanceTable table, LongPredicate isRunning, LongSupplier nanoTime) {
+        this.self = self;
+        this.table = table;
+        this.detector = new DeadInstanceDetector(isRunning);
+        this.nanoTime = nanoTime;
+    }
+
+    /** What the last successful beat has read. */
+    Optional<MembershipSnapshot> latest() {
+        return Optional.ofNullable(latest);
+    }
+
+    /** The {@code nanoTime} at which the last beat began, if that beat failed. */
+    OptionalLong failedAt() {
+        return failedAt;
+    }
+
+    /** Null until the database has answered; never changes afterwards. */
+    @Nullable
+    String secret() {
+        return secret;
+    }
+
+    /** The servers of the database, once there is a secret. */
+    List<String> hosts() {
+        return hosts;
+    }
+
+    /** Whether this instance has ever found the row of a dead instance of its cluster. A graceful stop leaves none. */
+    public boolean hasSeenCrash() {
+        return hasSeenCrash;
+    }
+
+    public void listenAt(InetSocketAddress listening) {
+        address = listening;
+    }
+
+    /**
+     * Writes a heartbeat, and reads all rows.
+     *
+     * @param members the processes in the view of this instance
+     * @return empty if the database fails
+     */
+    Optional<MembershipSnapshot> beat(Set<UUID> members) {
+        long start = nanoTime.getAsLong();
+        try {
+            table.beat(self, address);
+            latest = read(start, members);
+            failedAt = OptionalLong.empty();
+            return latest();
+        } catch (StoreException e) {
+            log.debug("Could not write the heartbeat; retrying", e); // the store warns
+            failedAt = OptionalLong.of(start);
+            return Optional.empty();
+        }
+    }
+
+    private MembershipSnapshot read(long start, Set<UUID> members) {
+        Contents stored = readRegistered();
+        Map<String, ClusterRow> clusters = stored.clusters();
+        Map<UUID, MemberList> reports = stored.reports();
+        List<InstanceRow> all = stored.instances();
+
+        Map<UUID, InstanceRow> rows = new LinkedHashMap<>();
+        all.stream()
+                .filter(row -> row.identity().cluster().equals(self.cluster()))
+                .forEach(row -> rows.put(row.process(), row));
+        InstanceRow mine = Optional.ofNullable(rows.get(self.process())).orElseThrow(this::rowIsGone);
+        MemberList list = own(clusters).list();
+        long now = nanoTime.getAsLong();
+        long answersSince = detectOutage(list, mine, now);
+        answeredAt = now;
+        Set<UUID> dead = new HashSet<>(detector.findDead(all, mine, members, now));
+        if (!Collections.disjoint(dead, rows.keySet())) {
+            hasSeenCrash = true;
+        }
+        dead.addAll(detector.findStopped(list.processes(), rows.keySet(), now));
+
+        CompetingClusters competitors = new CompetingClusters(clusters, all, dead);
+        competitors.evictDead(mine, table);
+        deleteLeftovers(all, reports.keySet(), row -> dead.contains(row.process()) && !competitors.isListed(row));
+        return new MembershipSnapshot(
+                self.process(),
+                start,
+                answersSince,
+                list,
+                rows,
+                detector.pulses(),
+                reports,
+                dead,
+                competitors.aheadOf(mine));
+    }
+
+    /** Deletes what crashed instances have left behind: their rows first, and their reports in a later heartbeat. */
+    private void deleteLeftovers(List<InstanceRow> rows, Set<UUID> reporters, Predicate<InstanceRow> isObsolete) {
+        rows.stream().filter(isObsolete).forEach(row -> table.delete(row.process(), row.seenAt()));
+        reporters.stream()
+                .filter(process -> rows.stream().map(InstanceRow::process).noneMatch(process::equals))
+                .sorted()
+                .forEach(table::deleteReport);
+    }
+
+    /** Tells the detector if the database was away, or has lost rows. Returns the time since which it has answered. */
+    private long detectOutage(MemberList list, InstanceRow mine, long now) {
+        MembershipSnapshot last = latest;
+        if (last == null) {
+            return now;
+        }
+        long startedAt = Objects.requireNonNull(last.rows().get(self.process())).startedAt();
+        if (list.epoch() < last.list().epoch() || mine.startedAt() != startedAt) {
+            detector.expectRows(last.rows().keySet(), now);
+        }
+        if (failedAt.isPresent() || now - answeredAt > MAX_GAP.toNanos()) {
+            detector.reset(now);
+            return now;
+        }
+        return last.answersSince();
+    }
+
+    /** Reads the rows of all clusters. Creates the row and the secret of this cluster if they are missing. */
+    private Contents readRegistered() {
+        Contents stored = table.read();
+        ClusterRow own = stored.clusters().get(self.cluster());
+        if (own == null || own.secret() == null) {
+            table.register(self.cluster(), Objects.requireNonNullElseGet(secret, Heartbeat::newSecret));
+            stored = table.read();
+        }
+        if (secret == null) {
+            hosts = table.hosts();
+            secret = own(stored.clusters()).secret();
+        }
+        return stored;
+    }
+
+    private ClusterRow own(Map<String, ClusterRow> clusters) {
+        return Optional.ofNullable(clusters.get(self.cluster())).orElseThrow(this::rowIsGone);
+    }
+
+    private StoreException rowIsGone() {
+        return new StoreException(table.place() + " has lost a row that was just written", false);
+    }
+
+    private static String newSecret() {
+        byte[] bytes = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return HexFormat.of().formatHex(bytes);
+    }
+
+    /** Deletes the rows of this instance, so that no other one waits for it. It must not act or beat again. */
+    public void deregister() {
+        table.delete(self.process(), Long.MAX_VALUE);
+        table.deleteReport(self.process());
+    }
+}

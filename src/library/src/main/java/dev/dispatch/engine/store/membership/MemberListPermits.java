@@ -1,0 +1,321 @@
+package dev.dispatch.engine.store.membership;
+
+import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.cluster.PermitSource;
+import dev.dispatch.grid.member.MemberConfig;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Derives the permit of this instance from the member list and the view. The permit is granted while the instance is listed, sees all
+ * listed members, and has read the list since its last freeze. After the loss of a member, only a new epoch grants it again.
+ *
+ * <p>Otherwise the permit is pending at first, so that calls wait during a quick failover. It is denied when the {@link DenialTimer}
+ * expires, or at once after an eviction. Thread-safe, and never blocks.
+ */
+public final class MemberListPermits implements PermitSource {
+    /**
+     * After a longer freeze, even the only member must read the list, because a new instance may have taken it for dead. After a
+     * shorter freeze, its next heartbeat arrives before the other instance has watched long enough.
+     */
+    private static final Duration MAX_FREEZE_ALONE = DeadInstanceDetector.MIN_OBSERVATION.minusMillis(2_500);
+
+    private static final long WAITING_STEP_MILLIS = 250;
+    private static final Permit LEFT = Permit.denied("This instance has left its cluster");
+    private static final Logger log = LoggerFactory.getLogger(MemberListPermits.class);
+
+    /**
+     * The cached permit. It is valid while the view is the same. {@link #step} renews it well before {@code expiresAt}, so an expired
+     * decision shows that this process was frozen.
+     */
+    private record Decision(Permit permit, Map<UUID, Peer> view, long expiresAt) {}
+
+    private final UUID self;
+    private final LocalMember member;
+    private final DenialMessages messages;
+    private final LongSupplier nanoTime;
+    private final Runnable beatNow;
+    private final ExpectedMembers expected = new ExpectedMembers();
+    private final DenialTimer timer = new DenialTimer();
+    private final PingCoalescer pings = new PingCoalescer(this::pingAll);
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    /** After a longer freeze, the other members may have removed this one. */
+    private final Duration maxFreeze;
+
+    private volatile Decision decision;
+
+    /** Null until the database has answered. */
+    private @Nullable MembershipSnapshot snapshot;
+
+    /** The end of the last freeze, or the start. */
+    private long wokeAt;
+
+    /** See {@link Permit#since}; 0 from a loss until the permit is granted again. */
+    private long since;
+
+    private boolean hasLoss;
+    private boolean isEvicted;
+    private boolean isRejoining;
+    private boolean hasActed;
+    private boolean hasLeft;
+
+    /**
+     * Begins with a pending permit.
+     *
+     * @param usesDatabaseDiscovery whether instances find each other by the database, for the advice in messages
+     * @param beatNow wakes the thread that calls {@link MemberListUpdater#step}
+     */
+    public MemberListPermits(
+            UUID self,
+            LocalMember member,
+            Duration failureDetection,
+            boolean usesDatabaseDiscovery,
+            LongSupplier nanoTime,
+            Runnable beatNow) {
+        this.self = self;
+        this.member = member;
+        this.messages = new DenialMessages(usesDatabaseDiscovery);
+        this.nanoTime = nanoTime;
+        this.beatNow = beatNow;
+        // The others count from the last heartbeat of the member. Half a second is reserve
+        Duration unnoticed =
+                failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
+        this.maxFreeze = Collections.min(List.of(unnoticed, MAX_FREEZE_ALONE));
+        wokeAt = nanoTime.getAsLong();
+        timer.restart(wokeAt);
+        decision = new Decision(Permit.PENDING, Map.of(), wokeAt + maxFreeze.toNanos());
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // as LocalMember.view says
+    public Permit permit() {
+        Decision last = decision;
+        return member.view() == last.view() && nanoTime.getAsLong() - last.expiresAt() <= 0
+                ? last.permit()
+                : update(() -> {});
+    }
+
+    /** Renews the decision. Returns the longest pause until the next call, in milliseconds. */
+    public long step() {
+        return update(() -> {}).isGranted() ? maxFreeze.toMillis() / 4 : WAITING_STEP_MILLIS;
+    }
+
+    @Override
+    public void refresh() {
+        beatNow.run();
+    }
+
+    @Override
+    public void subscribe(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    /** Denies the permit for good. */
+    public void close() {
+        update(() -> hasLeft = true);
+    }
+
+    /** Learns what a heartbeat has read. Ignores a list that went back in time. */
+    void accept(MembershipSnapshot read) {
+        update(() -> {
+            MemberList known = expected.list();
+            MemberList stored = read.list();
+            if (stored.epoch() > known.epoch()) {
+                isEvicted |= known.contains(self) && !stored.contains(self);
+                since = stored.processes().containsAll(known.processes()) ? since : 0;
+                hasLoss = false;
+                expected.advance(stored);
+            }
+            if (stored.equals(expected.list())) {
+                snapshot = read;
+            }
+        });
+    }
+
+    /** Must be called before these members are reported to the database. */
+    void expect(Map<UUID, Peer> reported) {
+        update(() -> expected.report(reported));
+    }
+
+    /** Withholds the permit until {@link #endRejoin}. */
+    void beginRejoin() {
+        update(() -> isRejoining = true);
+    }
+
+    void endRejoin(boolean hasDroppedData) {
+        update(() -> {
+            isRejoining = false;
+            if (isEvicted && hasDroppedData) {
+                isEvicted = false;
+                timer.restart(nanoTime.getAsLong());
+            }
+        });
+        beatNow.run();
+    }
+
+    synchronized MemberList list() {
+        return expected.list();
+    }
+
+    /** The side of this instance; empty while it rejoins, because its view means nothing then. */
+    synchronized Optional<ClusterSide> side(MembershipSnapshot read) {
+        return isRejoining ? Optional.empty() : Optional.of(new ClusterSide(read, decision.view(), expected.lite()));
+    }
+
+    /** Whether this instance waits for a new epoch, because a member is missing. */
+    synchronized boolean hasLoss() {
+        return hasLoss;
+    }
+
+    /** Whether this instance must drop its rosters before it may be listed. */
+    synchronized boolean isEvicted() {
+        return isEvicted;
+    }
+
+    /** Applies a change, decides anew, and tells the listeners. */
+    private Permit update(Runnable change) {
+        Permit before;
+        Permit after;
+        synchronized (this) {
+            before = decision.permit();
+            long now = nanoTime.getAsLong();
+            Map<UUID, Peer> view = member.view();
+            detectFreezeOrViewChange(view, now);
+            detectLoss(view); // before a new list forgets the member
+            change.run();
+            detectLoss(view);
+            // Only a listed instance gets data, so an unlisted one with data was evicted
+            isEvicted |= !isRejoining && !expected.list().contains(self) && view.containsValue(new Peer(self, true));
+            after = decide(before, view, now);
+            decision = new Decision(after, view, now + (view.size() > 1 ? maxFreeze : MAX_FREEZE_ALONE).toNanos());
+        }
+        if (!after.equals(before)) {
+            listeners.forEach(Runnable::run);
+        }
+        return after;
+    }
+
+    /** Triggers a read of the list after a freeze or a change of the view. */
+    private void detectFreezeOrViewChange(Map<UUID, Peer> view, long now) {
+        if (now - decision.expiresAt() > 0) {
+            wokeAt = now;
+            timer.restart(now);
+            beatNow.run();
+        }
+        if (!view.keySet().equals(decision.view().keySet()) && !isRejoining) {
+            timer.restart(now);
+            beatNow.run();
+        }
+    }
+
+    private void detectLoss(Map<UUID, Peer> view) {
+        expected.observe(view);
+        if (!expected.areAllIn(view)) {
+            hasLoss = true;
+            since = 0;
+        }
+    }
+
+    /** Whether no loss, freeze or eviction is unresolved. This can also hold for a new instance that is not listed yet. */
+    private boolean isInSync() {
+        return !hasLoss
+                && !isEvicted
+                && !isRejoining
+                && !hasLeft
+                && snapshot != null
+                && snapshot.readAt() - wokeAt >= 0;
+    }
+
+    private Permit decide(Permit before, Map<UUID, Peer> view, long now) {
+        if (isInSync() && expected.list().contains(self)) {
+            return grant(before);
+        }
+        if (hasLeft || (member.isLeaving() && view.size() <= 1)) {
+            return LEFT;
+        }
+        if (isEvicted) {
+            return deny(before, DenialMessages.EVICTED);
+        }
+        ClusterSide side = snapshot == null ? null : new ClusterSide(snapshot, view, expected.lite());
+        boolean isFresh = snapshot != null && now - snapshot.readAt() < Heartbeat.MAX_GAP.toNanos();
+        if (before.isGranted()) {
+            timer.restart(now);
+        }
+        if (isRejoining || !timer.hasExpired(isFresh ? side : null, now)) {
+            return before.isDenied() ? before : Permit.PENDING;
+        }
+        return deny(
+                before,
+                side != null && isFresh ? messages.explain(side, hasActed) : DenialMessages.withoutDatabase(side));
+    }
+
+    private Permit grant(Permit before) {
+        if (before.isDenied()) {
+            log.info("This instance takes turns and changes{}", hasActed ? " again" : "");
+        }
+        hasActed = true;
+        long epoch = expected.list().epoch();
+        since = since == 0 ? epoch : since;
+        return Permit.granted(epoch, since);
+    }
+
+    private static Permit deny(Permit before, String reason) {
+        if (!reason.equals(before.reason())) {
+            log.warn("{}", reason);
+        }
+        return Permit.denied(reason);
+    }
+
+    @Override
+    public CompletionStage<Boolean> pingListed() {
+        return pings.ping();
+    }
+
+    private CompletionStage<Boolean> pingAll() {
+        Permit before = permit();
+        CompletionStage<Boolean> all = CompletableFuture.completedStage(before.isGranted());
+        if (before.isGranted()) {
+            for (UUID id : others()) {
+                all = all.thenCombine(member.ping(id), Boolean::logicalAnd);
+            }
+        }
+        return all.thenApply(agree -> agree && permit().isGrantedSince(before.since()))
+                .exceptionally(failure -> {
+                    log.debug("An instance did not answer a ping", failure);
+                    return false;
+                });
+    }
+
+    private synchronized List<UUID> others() {
+        return decision.view().entrySet().stream()
+                .filter(each -> expected.ids().contains(each.getKey())
+                        && !each.getValue().process().equals(self))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /**
+     * Answers a ping: whether this instance is in sync, and sees the sender. It does not compare epochs, because the database can fail before
+     * all instances have read the epoch of a join.
+     */
+    public boolean actsWith(UUID process) {
+        var unused = permit();
+        synchronized (this) {
+            return isInSync() && ClusterSide.processes(decision.view()).contains(process);
+        }
+    }
+}

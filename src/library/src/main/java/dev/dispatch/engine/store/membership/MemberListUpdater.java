@@ -1,0 +1,174 @@
+package dev.dispatch.engine.store.membership;
+
+import dev.dispatch.engine.store.MemberList;
+import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.grid.sql.StoreException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the member list when members join or are lost. Each instance reports the members of its {@link ClusterSide} in the database. When all
+ * of them have reported the same members in one epoch, a compare-and-set makes these members the next list.
+ *
+ * <p>The view of one instance would not suffice. Hazelcast removes members one at a time, so after a split a view can still contain
+ * members of the other side. Not thread-safe.
+ */
+public final class MemberListUpdater {
+    private static final long MIN_PAUSE_MILLIS = 25;
+    private static final Logger log = LoggerFactory.getLogger(MemberListUpdater.class);
+
+    private final UUID self;
+    private final Heartbeat heartbeat;
+    private final MemberListPermits permits;
+    private final LocalMember member;
+    private final Rejoiner rejoiner;
+    private final int minimum;
+    private final LongSupplier nanoTime;
+
+    /** What the last step has seen. */
+    private MemberList list = MemberList.NONE;
+
+    private Set<UUID> view = Set.of();
+    private boolean hadLoss;
+
+    /** When the list last changed, or this instance noticed a loss. The wait of a minority counts from this time. */
+    private long unchangedSince;
+
+    /** When the list, the view or the report of this instance last changed. */
+    private long changedAt;
+
+    /** {@code minimum} instances with data are needed to act. */
+    public MemberListUpdater(
+            Heartbeat heartbeat, MemberListPermits permits, LocalMember member, int minimum, LongSupplier nanoTime) {
+        this.self = heartbeat.self.process();
+        this.heartbeat = heartbeat;
+        this.permits = permits;
+        this.member = member;
+        this.rejoiner = new Rejoiner(permits, member, nanoTime);
+        this.minimum = minimum;
+        this.nanoTime = nanoTime;
+        unchangedSince = changedAt = nanoTime.getAsLong();
+    }
+
+    /** Writes a heartbeat, reads the list, and changes it if that is due. Blocks. Returns the pause until the next call, in milliseconds. */
+    public long step() {
+        Optional<MembershipSnapshot> read = heartbeat.beat(ClusterSide.processes(member.view()));
+        read.ifPresent(permits::accept);
+        // In this order, so that the wait of a minority counts from each loss that the side shows
+        ClusterSide side = read.flatMap(permits::side).orElse(null);
+        trackChanges(read.map(MembershipSnapshot::list).orElse(list));
+        try {
+            if (read.isPresent() && update(read.get(), side)) {
+                return 0;
+            }
+        } catch (StoreException e) {
+            log.debug("Could not change the member list; retrying", e); // the store warns
+        }
+        // Polls quickly after a change, and backs off to the interval of the heartbeat
+        boolean isSettled = permits.permit().isGranted()
+                && view.equals(list.processes())
+                && read.filter(this::hasReports).isEmpty();
+        long interval = Heartbeat.INTERVAL.toMillis();
+        long waited = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - changedAt);
+        return isSettled ? interval : Math.min(interval, Math.max(MIN_PAUSE_MILLIS, waited / 4));
+    }
+
+    private void trackChanges(MemberList stored) {
+        long now = nanoTime.getAsLong();
+        Set<UUID> present = ClusterSide.processes(member.view());
+        boolean hasLoss = permits.hasLoss();
+        if (!stored.equals(list) || hasLoss != hadLoss) {
+            unchangedSince = changedAt = now;
+        } else if (!present.equals(view)) {
+            changedAt = now;
+        }
+        list = stored;
+        view = present;
+        hadLoss = hasLoss;
+    }
+
+    /** Returns whether it has tried to write a list. {@code side} is null during a rejoin. */
+    private boolean update(MembershipSnapshot read, @Nullable ClusterSide side) {
+        if (!read.list().equals(permits.list())) {
+            return restore(read, permits.list());
+        }
+        if (side == null || rejoiner.rejoinIfNeeded(side) || !needsNewList(side)) {
+            report(read, Map.of());
+            return false;
+        }
+        report(read, side.proposal());
+        // A caller-only instance could not run the workers of the instances that it would evict
+        if (member.isLeaving()
+                || (member.isCallerOnly() && !side.hasHalf())
+                || !side.unconfirmed().isEmpty()
+                || !isUnchangedFor(read, side.takeoverDelay(minimum))) {
+            return false;
+        }
+        replace(read, read.list().next(ClusterSide.processes(side.proposal())));
+        return true;
+    }
+
+    /**
+     * A loss needs a new epoch even if the processes stay the same, as when a new member vanishes after it was reported. Perhaps only one
+     * instance has seen that loss, so each instance also answers the report of another one.
+     */
+    private boolean needsNewList(ClusterSide side) {
+        Set<UUID> members = ClusterSide.processes(side.proposal());
+        return members.contains(self) && (!members.equals(list.processes()) || hadLoss || hasReports(side.snapshot()));
+    }
+
+    private boolean hasReports(MembershipSnapshot read) {
+        return read.list().processes().stream()
+                .anyMatch(process -> !read.reportOf(process).isEmpty());
+    }
+
+    /**
+     * Reports these members. An empty report withdraws an earlier one. Even an instance with nothing to report writes a row, because the
+     * others take an instance without one for an older version.
+     */
+    private void report(MembershipSnapshot read, Map<UUID, Peer> members) {
+        permits.expect(members);
+        Set<UUID> processes = ClusterSide.processes(members);
+        if (!read.reportOf(self).equals(processes) || !read.reports().containsKey(self)) {
+            heartbeat.table.report(self, new MemberList(read.list().epoch(), processes));
+            changedAt = nanoTime.getAsLong();
+        }
+    }
+
+    /**
+     * Repairs the list after the database went back in time, by writing the known list under a higher epoch.
+     *
+     * <p>New instances may have begun to act on the restored database. Only an instance with a permit may evict them. An instance without a
+     * permit waits for such an instance. If none comes, it keeps the stored members and raises only the epoch.
+     */
+    private boolean restore(MembershipSnapshot read, MemberList known) {
+        boolean mayOverwrite = (permits.permit().isGranted() && !member.isCallerOnly())
+                || read.livingOutside(known.processes()).isEmpty();
+        if (!mayOverwrite && !isUnchangedFor(read, ClusterSide.MINORITY_DELAY)) {
+            return false;
+        }
+        replace(read, known.next((mayOverwrite ? known : read.list()).processes()));
+        log.warn(
+                "{} has lost the member list, as after a restore or a failover; writing it again",
+                heartbeat.table.place());
+        return true;
+    }
+
+    /** Time in which the database did not answer does not count, because no other side could change the list then. */
+    private boolean isUnchangedFor(MembershipSnapshot read, Duration time) {
+        return time.isZero()
+                || Math.min(read.readAt() - unchangedSince, read.readAt() - read.answersSince()) >= time.toNanos();
+    }
+
+    private void replace(MembershipSnapshot read, MemberList next) {
+        heartbeat.table.compareAndSet(heartbeat.self.cluster(), read.list().epoch(), next);
+    }
+}

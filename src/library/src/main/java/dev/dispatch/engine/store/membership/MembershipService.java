@@ -1,0 +1,165 @@
+package dev.dispatch.engine.store.membership;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.store.InstanceTable;
+import dev.dispatch.engine.store.membership.HazelcastMember.Pong;
+import dev.dispatch.grid.cluster.PermitSource;
+import dev.dispatch.grid.cluster.TaskFailures;
+import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.MemberConfigCustomizer;
+import dev.dispatch.grid.member.MemberReset;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.grid.sql.StoreException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Starts and stops the parts of this package. It lives longer than the Hazelcast member: the member needs the rows of the others to find them, and
+ * the others need the reports of this instance until its member has left.
+ */
+public final class MembershipService implements MemberConfigCustomizer {
+    /** How long a stop waits for a database that does not answer. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Logger log = LoggerFactory.getLogger(MembershipService.class);
+
+    private final DispatchProperties.Cluster settings;
+    private final Heartbeat heartbeat;
+    private final DatabaseDirectory directory;
+    private final StartupWait wait;
+    private final CompletableFuture<Boolean> resetsAllowed = new CompletableFuture<>();
+    private final StepLoop heartbeatLoop;
+
+    /** Has its own thread, because the heartbeat can hang in the database. */
+    private final StepLoop permitLoop;
+
+    // Null until the member has started
+    private volatile @Nullable MemberListPermits permits;
+    private volatile @Nullable MemberListUpdater updater;
+
+    private volatile boolean isStopped;
+
+    /**
+     * Begins the heartbeat.
+     *
+     * @param kinds no other cluster may keep one of these in the same store
+     */
+    public MembershipService(
+            InstanceTable table, DispatchProperties properties, Set<String> kinds, TaskFailures failures) {
+        ErrorHandler handler = failures.of("quorum"); // the released tag of a metric
+        settings = properties.cluster();
+        heartbeat = new Heartbeat(
+                LocalProcesses.identify(settings.name(), kinds), table, LocalProcesses::isRunning, System::nanoTime);
+        heartbeatLoop = new StepLoop("membership-heartbeat", this::beat, this::deregister, handler);
+        permitLoop = new StepLoop(
+                "membership-permit", () -> Objects.requireNonNull(permits).step(), () -> {}, handler);
+        wait = new StartupWait(() -> isStopped);
+        directory = new DatabaseDirectory(heartbeat, heartbeatLoop::wake, wait, usesDatabaseDiscovery());
+        heartbeatLoop.start();
+    }
+
+    public DatabaseDirectory directory() {
+        return directory;
+    }
+
+    /** See {@link Heartbeat#hasSeenCrash}. */
+    public boolean hasSeenCrash() {
+        return heartbeat.hasSeenCrash();
+    }
+
+    @Override
+    public void customize(Config config) {
+        config.getMemberAttributeConfig()
+                .setAttribute(MemberConfig.PROCESS, heartbeat.self.process().toString());
+        HazelcastMember.configure(config, this::answerPing);
+    }
+
+    /**
+     * Begins to decide whether this instance may act.
+     *
+     * @throws StartRefusedException if the members have another store
+     */
+    public PermitSource start(HazelcastInstance hazelcast, MemberReset reset) {
+        HazelcastMember member = new HazelcastMember(hazelcast, resetsAllowed.thenApply(allowed -> reset));
+        wait.retry(new SameStoreCheck(member, heartbeat, directory)::tryToVerify);
+        MemberListPermits started = new MemberListPermits(
+                heartbeat.self.process(),
+                member,
+                settings.failureDetection(),
+                usesDatabaseDiscovery(),
+                System::nanoTime,
+                heartbeatLoop::wake);
+        permits = started;
+        updater = new MemberListUpdater(heartbeat, started, member, settings.minimumInstances(), System::nanoTime);
+        member.onViewChange(permitLoop::wake);
+        permitLoop.start();
+        return started;
+    }
+
+    /** Must be called when the engine has started. An earlier reset of the member would fail the operations of the start. */
+    public void allowResets() {
+        resetsAllowed.complete(true);
+    }
+
+    /**
+     * Waits until this instance may act, and returns false after the timeout. It does not wait for a database that has never answered, so that the
+     * application can start during an outage.
+     */
+    public boolean awaitPermit(Duration timeout) {
+        PermitSource started = Objects.requireNonNull(permits);
+        return wait.until(
+                () -> started.permit().isGranted() || (heartbeat.failedAt().isPresent() && heartbeat.secret() == null),
+                timeout);
+    }
+
+    /** Denies the permit for good, and deletes the rows of this instance. Idempotent. The member must have shut down. */
+    public synchronized void stop() {
+        if (!isStopped) {
+            Optional.ofNullable(permits).ifPresent(MemberListPermits::close);
+            isStopped = true;
+            permitLoop.stop(Duration.ZERO);
+            heartbeatLoop.stop(STOP_TIMEOUT);
+        }
+    }
+
+    private boolean usesDatabaseDiscovery() {
+        return settings.discovery() == DispatchProperties.Discovery.DATABASE;
+    }
+
+    private long beat() {
+        MemberListUpdater started = updater;
+        if (started != null) {
+            return started.step();
+        }
+        var unused = heartbeat.beat(Set.of());
+        return Heartbeat.INTERVAL.toMillis();
+    }
+
+    private void deregister() {
+        try {
+            heartbeat.deregister();
+        } catch (StoreException e) {
+            log.debug("The row of this instance stays until another one finds it dead", e);
+        }
+    }
+
+    private Pong answerPing(UUID sender) {
+        MemberListPermits started = permits;
+        long seenAt = heartbeat
+                .latest()
+                .filter(read -> !isStopped && heartbeat.failedAt().isEmpty())
+                .map(read -> read.seenAt(read.self()))
+                .orElse(0L);
+        return new Pong(started != null && started.actsWith(sender), seenAt);
+    }
+}

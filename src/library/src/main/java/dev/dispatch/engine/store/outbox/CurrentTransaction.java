@@ -1,0 +1,60 @@
+package dev.dispatch.engine.store.outbox;
+
+import java.util.Objects;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * The Spring transaction of this thread, on any database. Also works in an application that lacks the transaction classes of
+ * Spring.
+ */
+public final class CurrentTransaction {
+
+    private static final boolean ARE_PRESENT = ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            CurrentTransaction.class.getClassLoader());
+
+    private CurrentTransaction() {}
+
+    /** False in listeners after the completion, although the connection is still bound. */
+    private static boolean isActive() {
+        return ARE_PRESENT
+                && TransactionSynchronizationManager.isActualTransactionActive()
+                && TransactionSynchronizationManager.isSynchronizationActive();
+    }
+
+    public static boolean isWriting() {
+        return isActive() && !TransactionSynchronizationManager.isCurrentTransactionReadOnly();
+    }
+
+    /** The name of the transaction, for messages. */
+    public static String name() {
+        return Objects.requireNonNullElse(
+                TransactionSynchronizationManager.getCurrentTransactionName(),
+                "of " + Thread.currentThread().getName());
+    }
+
+    /**
+     * Whether this thread has a transaction that a call of {@code onCommit()} must join.
+     *
+     * @throws IllegalStateException if that transaction is read-only
+     */
+    public static boolean mustJoin() {
+        if (isActive() && !isWriting()) {
+            throw new IllegalStateException("onCommit() needs a transaction that writes, but this one is read-only");
+        }
+        return isActive();
+    }
+
+    /** Runs an action after the commit, unless a rollback to a savepoint undoes it. Of equal actions, only the first runs. */
+    public static void afterCommit(Action action) {
+        AfterCommitActions.ofCurrentTransaction().add(action);
+    }
+
+    /** What follows a commit. */
+    public interface Action {
+
+        /** {@code isLate} says that the action was added after the commit, such as by another callback. */
+        void run(boolean isLate);
+    }
+}

@@ -1,0 +1,115 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.sql.StoreJdbcTemplate;
+import dev.dispatch.grid.sql.WaitListener;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.sql.Connection;
+import java.sql.Types;
+import java.util.Objects;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.SqlParameterValue;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+
+/**
+ * Inserts rows into {@code dispatch_outbox}, in the transactions of the application. {@link OutboxTable} reads them.
+ * Thread-safe.
+ */
+public final class OutboxInserter {
+
+    private static final String INSERT =
+            "INSERT INTO dispatch_outbox (" + OutboxColumns.NAMES + ") VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)";
+
+    private final Database store;
+    private final BoundConnection boundConnection;
+    private final JdbcTemplate jdbc;
+
+    public OutboxInserter(Database store, DataSource application) {
+        this.store = store;
+        // A transaction manager binds its connection to the target of this proxy
+        DataSource target = application instanceof TransactionAwareDataSourceProxy proxy
+                ? Objects.requireNonNull(proxy.getTargetDataSource())
+                : application;
+        this.jdbc = new JdbcTemplate(target);
+        this.boundConnection = new BoundConnection(target);
+    }
+
+    BoundConnection boundConnection() {
+        return boundConnection;
+    }
+
+    /** Writes a row in the transaction of this thread. */
+    public void add(OutboxRow row) {
+        add(jdbc, row);
+    }
+
+    /** Writes and commits a row on the connection of this thread, whose transaction has ended. */
+    void addAndCommit(OutboxRow row) {
+        jdbc.execute((ConnectionCallback<Connection>) connection -> {
+            add(new JdbcTemplate(new SingleConnectionDataSource(connection, true)), row);
+            if (!connection.getAutoCommit()) {
+                connection.commit();
+            }
+            return connection;
+        });
+    }
+
+    /**
+     * Writes and commits a row if the outbox has earlier rows of the same worker, and returns whether it did. A thread without a
+     * transaction calls this, so that its change does not overtake those rows.
+     */
+    public boolean addBehindOthers(OutboxRow row) {
+        if (!hasOthers(row)) {
+            return false;
+        }
+        if (store.borrowsConnections() && boundConnection.isLeftFromCompletedTransaction()) {
+            addAndCommit(row); // a second connection could wait for this one
+            return true;
+        }
+        try {
+            synchronized (this) {
+                return store.write(own -> add(own, row)) > 0;
+            }
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(e.getMessage() + "; the change may or may not have been made", e);
+        }
+    }
+
+    private boolean hasOthers(OutboxRow row) {
+        // A count would read the whole backlog of the worker. The order keeps the planner from scanning the table for a
+        // first match
+        String select = qualify("SELECT kind FROM dispatch_outbox WHERE name = ? AND kind <= ?")
+                + store.dialect().orderByIndexDescending("name", "kind DESC, id DESC")
+                + store.dialect().limit(1);
+        return jdbc.execute((Connection connection) -> {
+            JdbcTemplate primary = new StoreJdbcTemplate(connection, sql -> sql, WaitListener.NONE);
+            return primary.queryForList(
+                            select, String.class, row.name(), row.roster().kind())
+                    .contains(row.roster().kind());
+        });
+    }
+
+    private String qualify(String sql) {
+        try {
+            return store.qualify(sql);
+        } catch (StoreException e) {
+            throw new WorkersUnavailableException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private int add(JdbcTemplate jdbc, OutboxRow row) {
+        @Nullable Object[] values = OutboxColumns.write(row);
+        for (int index = 0; index < values.length; index++) {
+            if (values[index] == null) {
+                values[index] = new SqlParameterValue(Types.VARCHAR, null); // or Spring asks the driver for the type
+            }
+        }
+        return jdbc.update(qualify(INSERT), values);
+    }
+}

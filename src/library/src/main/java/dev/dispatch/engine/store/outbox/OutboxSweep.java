@@ -1,0 +1,132 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.store.outbox.OutboxIndex.Entry;
+import dev.dispatch.engine.store.outbox.OutboxIndex.Position;
+import dev.dispatch.grid.roster.RosterId;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * One pass over a congested outbox, worker by worker. It takes the first rows of each worker, and jumps over the others in the index. So
+ * its cost does not depend on the length of a backlog. Not thread-safe.
+ */
+final class OutboxSweep {
+
+    /** It is cheaper to read fewer rows than this than to jump over them. */
+    static final int FEW_ROWS = 32;
+
+    /** The limit for one page, because calls wait for their save meanwhile. */
+    private static final int MAX_WINDOWS = 64;
+
+    private final LastRowsCache lastRows;
+    private final WorkerBackoff backoff;
+
+    /** The ids for the present page, each with the last rows of its worker. */
+    private final Map<Long, LastRows> chosen = new HashMap<>();
+
+    private long chosenBytes;
+    private Position position = Position.START;
+    private int windowSize = FEW_ROWS;
+
+    /** Workers with only later rows wait for the next pass. Otherwise a steady stream of new names could keep this pass from ending. */
+    private long lastId = Long.MAX_VALUE;
+
+    private boolean needsAnotherPass;
+    private long congestingRows;
+
+    OutboxSweep(LastRowsCache lastRows, WorkerBackoff backoff) {
+        this.lastRows = lastRows;
+        this.backoff = backoff;
+    }
+
+    /** Whether this pass has met enough waiting rows that the next pass should be a sweep too. */
+    boolean isCongested() {
+        return congestingRows >= FEW_ROWS;
+    }
+
+    OutboxPage nextPage(OutboxIndex index, Set<RosterId> rosters, long now) {
+        chosen.clear();
+        chosenBytes = 0;
+        boolean hasMore = true;
+        for (int window = 0;
+                hasMore && window < MAX_WINDOWS && chosen.size() < OutboxRelay.PAGE && hasRoom();
+                window++) {
+            hasMore = readWindow(index, rosters, now);
+        }
+        if (hasMore && lastId == Long.MAX_VALUE) {
+            lastId = index.lastId();
+            needsAnotherPass = true;
+        }
+        List<PendingRow> rows = index.rows(chosen.keySet()).stream()
+                .map(row -> row.before(
+                        Objects.requireNonNull(chosen.get(row.receipt().id()))))
+                .toList();
+        return new OutboxPage(
+                rows,
+                hasMore
+                        ? OutboxPage.Rest.NEXT_PAGE
+                        : needsAnotherPass ? OutboxPage.Rest.NEXT_PASS : OutboxPage.Rest.NONE);
+    }
+
+    /** Chooses among the next entries of the index. Returns false at its end. */
+    private boolean readWindow(OutboxIndex index, Set<RosterId> rosters, long now) {
+        List<Entry> window = index.entries(position, windowSize);
+        WorkerId cutOff =
+                window.size() < windowSize ? null : window.get(windowSize - 1).worker();
+        Map<WorkerId, List<Entry>> byWorker =
+                window.stream().collect(Collectors.groupingBy(Entry::worker, LinkedHashMap::new, Collectors.toList()));
+        for (List<Entry> entries : byWorker.values()) {
+            WorkerId worker = entries.get(0).worker();
+            long firstId = entries.get(0).id();
+            int quota =
+                    rosters.contains(worker.roster()) && firstId <= lastId ? backoff.quota(worker, firstId, now) : 0;
+            if (backoff.isWaiting(worker) || entries.get(0).operation().equals(OutboxRow.Operation.SEND.name())) {
+                congestingRows += entries.size();
+            }
+            if (quota > 0 && worker.equals(cutOff)) {
+                chooseFromBacklog(index, worker, quota, now);
+            } else {
+                choose(entries, quota, LastRows.NONE);
+            }
+            if (!hasRoom()) {
+                position = Position.after(worker);
+                return true;
+            }
+        }
+        if (cutOff != null) {
+            position = Position.after(cutOff);
+            int complete =
+                    window.size() - Objects.requireNonNull(byWorker.get(cutOff)).size();
+            windowSize = Math.max(FEW_ROWS, Math.min(OutboxRelay.PAGE, 2 * complete));
+        }
+        return cutOff != null;
+    }
+
+    private void chooseFromBacklog(OutboxIndex index, WorkerId worker, int quota, long now) {
+        List<Entry> entries = index.entries(Position.before(worker), quota + 1).stream()
+                .filter(entry -> entry.worker().equals(worker))
+                .toList();
+        choose(entries, quota, entries.size() > quota ? lastRows.find(index, worker, now) : LastRows.NONE);
+    }
+
+    private void choose(List<Entry> entries, int quota, LastRows beyond) {
+        LastRows last = entries.stream()
+                .map(entry -> LastRows.of(entry.id(), entry.operation()))
+                .reduce(beyond, LastRows::merge);
+        for (int next = 0; next < Math.min(quota, entries.size()) && hasRoom(); next++) {
+            chosen.put(entries.get(next).id(), last);
+            chosenBytes += entries.get(next).bytes();
+        }
+    }
+
+    private boolean hasRoom() {
+        return chosenBytes < OutboxRelay.PAGE_BYTES;
+    }
+}

@@ -1,0 +1,20 @@
+package dev.dispatch.engine.store.outbox;
+
+import static dev.dispatch.grid.member.RecordCodec.recordType;
+
+import dev.dispatch.grid.member.CompactType;
+import java.util.List;
+
+/** The Compact types of the commands that the outbox sends to rosters. */
+public final class OutboxTypes {
+    private OutboxTypes() {}
+
+    public static List<CompactType<?>> all() {
+        return List.of(
+                recordType("dispatch.apply-outbox", ApplyOutbox.class),
+                recordType("dispatch.outbox-change", ApplyOutbox.Change.class),
+                recordType("dispatch.outbox-message", ForwardMessage.class),
+                recordType("dispatch.has-worker", HasWorker.class),
+                new CompactType<>("dispatch.wake-store", new WakeRelay(), in -> new WakeRelay(), (out, wake) -> {}));
+    }
+}

@@ -1,0 +1,59 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.worker.Workers;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes the rows of a kind to the outbox, and wakes the owners of their rosters after the commit. Thread-safe. */
+public final class OutboxWriter {
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private record WakeAfterCommit(RelayNotifier owners, RosterId roster) implements CurrentTransaction.Action {
+
+        @Override
+        public void run(boolean isLate) {
+            if (isLate) {
+                log.error(
+                        "onCommit() was called in afterCommit(), where Spring commits nothing more; the change is lost if the pool has auto-commit off. Use REQUIRES_NEW or a @TransactionalEventListener");
+            }
+            owners.wake(Set.of(roster));
+        }
+    }
+
+    private final OutboxInserter outbox;
+    private final RelayNotifier owners;
+
+    public OutboxWriter(OutboxInserter outbox, KindRosters rosters) {
+        this.outbox = outbox;
+        this.owners = new RelayNotifier(rosters);
+    }
+
+    /** Writes a row in the present transaction; returns false if that is on another database. */
+    public boolean add(OutboxRow row) {
+        if (!outbox.boundConnection().isInTransaction()) {
+            return false;
+        }
+        if (outbox.boundConnection().hasTransactionEnded()) {
+            outbox.addAndCommit(row);
+            owners.wake(Set.of(row.roster()));
+        } else {
+            outbox.add(row);
+            CurrentTransaction.afterCommit(new WakeAfterCommit(owners, row.roster()));
+        }
+        return true;
+    }
+
+    /** See {@link OutboxInserter#addBehindOthers}. */
+    public boolean addBehindOthers(OutboxRow row) {
+        boolean isAdded = outbox.addBehindOthers(row);
+        if (isAdded) {
+            owners.wake(Set.of(row.roster()));
+        }
+        return isAdded;
+    }
+}

@@ -1,0 +1,51 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.WorkerId;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.RosterId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A committed {@link OutboxRow} that waits for the relay.
+ *
+ * @param operation a text, because it may be an operation that only a newer version knows
+ * @param worker has only a name, unless the operation is ENLIST or PUT, or a SEND that may create its worker
+ * @param message null unless the operation is SEND, and also if such a row is damaged
+ * @param enlistAt when a new worker counts as enlisted. This is the time of the row, but always after the time of an ended
+ *     worker with the same name
+ * @param isFollowed whether the outbox has a later row other than SEND for the same worker, also beyond this page
+ * @param isTerminated for SEND, whether one of those later rows is a TERMINATE
+ */
+public record PendingRow(
+        RosterId roster,
+        OutboxReceipt receipt,
+        String operation,
+        NewWorker worker,
+        @Nullable Message message,
+        long enlistAt,
+        boolean isFollowed,
+        boolean isTerminated) {
+
+    WorkerId workerId() {
+        return new WorkerId(roster, receipt.name());
+    }
+
+    boolean is(OutboxRow.Operation expected) {
+        return operation.equals(expected.name());
+    }
+
+    PendingRow before(LastRows last) {
+        return new PendingRow(
+                roster,
+                receipt,
+                operation,
+                worker,
+                message,
+                enlistAt,
+                last.holding() > receipt.id(),
+                last.terminate() > receipt.id());
+    }
+}

@@ -1,0 +1,90 @@
+package dev.dispatch.engine.store.outbox;
+
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.WorkerId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/**
+ * Slows the relay down for workers that take few or none of their rows: the mailbox is full, a row is damaged, or the store rejects the
+ * worker, so that no save deletes its applied rows. Times are in milliseconds. Not thread-safe.
+ */
+public final class WorkerBackoff {
+
+    /** How soon a row is tried again whose worker was busy. */
+    static final long RETRY_MILLIS = 200;
+
+    private static final int MIN_QUOTA = 8;
+
+    /** Bounds the memory of this class, because any number of workers can wait for a full heap. */
+    private static final int MAX_WORKERS = 10_000;
+
+    /**
+     * The last try of a worker.
+     *
+     * @param firstId of its oldest row
+     * @param since when it last made progress
+     * @param pause until the next try
+     * @param quota how many rows it gets then
+     */
+    private record Try(long firstId, long since, long at, long pause, int quota) {
+
+        /** A worker that is not stalled is tried in each pass, also before its pause is over. */
+        boolean isStalled() {
+            return pause > RETRY_MILLIS;
+        }
+    }
+
+    private final Map<WorkerId, Try> tries = new HashMap<>();
+
+    WorkerBackoff() {}
+
+    /** How many rows a worker gets now, if its oldest row has this id. */
+    int quota(WorkerId worker, long firstId, long now) {
+        Try last = tries.get(worker);
+        if (last == null) {
+            return OutboxRelay.PAGE;
+        }
+        return last.isStalled() && last.firstId() == firstId && Math.abs(now - last.at()) < last.pause()
+                ? 0
+                : last.quota();
+    }
+
+    /** Whether further workers get no backoff of their own. */
+    boolean isFull() {
+        return tries.size() >= MAX_WORKERS;
+    }
+
+    boolean isWaiting(WorkerId worker) {
+        Try last = tries.get(worker);
+        return last != null && (last.isStalled() || last.quota() < OutboxRelay.PAGE);
+    }
+
+    /** Records what a worker has done with its rows. */
+    void record(WorkerId worker, WorkerRows rows, int maxMessages, long now) {
+        Try last = tries.remove(worker);
+        PendingRow waiting = rows.waiting();
+        boolean isLimited = waiting != null || rows.done() >= (last == null ? OutboxRelay.PAGE : last.quota());
+        if ((rows.hasProgressed() && !isLimited) || isFull()) {
+            return;
+        }
+        long since = rows.hasProgressed() || last == null || last.firstId() != rows.firstId() ? now : last.since();
+        // A small mailbox is soon empty again
+        long shortest = rows.waitsForMailbox()
+                ? Math.max(OutboxRelay.SAVE_MILLIS, Math.min(RETRY_MILLIS, maxMessages / 5))
+                : RETRY_MILLIS;
+        // A put holds its worker, whose turns must not wait long
+        long longest = waiting != null && waiting.is(OutboxRow.Operation.PUT) ? RETRY_MILLIS : OutboxRelay.POLL_MILLIS;
+        int quota = isLimited ? Math.max(MIN_QUOTA, Math.min(OutboxRelay.PAGE, 2 * rows.done())) : OutboxRelay.PAGE;
+        tries.put(
+                worker, new Try(rows.firstId(), since, now, Math.max(shortest, Math.min(longest, now - since)), quota));
+    }
+
+    /** Forgets the workers that were due in a pass but had no rows. Returns the pause until the next pass; empty if no worker needs one. */
+    OptionalLong endPass(long startedAt, long now) {
+        tries.values()
+                .removeIf(last -> last.at() > now || last.at() + (last.isStalled() ? last.pause() : 0) < startedAt);
+        return tries.values().stream().mapToLong(Try::pause).min();
+    }
+}

@@ -1,0 +1,325 @@
+package dev.dispatch.engine.store.save;
+
+import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.SaveLog.Summary;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.store.save.RosterRequests.Answers;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.store.StoreLoop;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Keeps the rosters of an application in line with the store, which is the truth. This class decides what runs when:
+ *
+ * <ul>
+ *   <li>Each step saves the rosters that calls or turns wait for: see {@link SaveQueue} and {@link GroupCommit}.
+ *   <li>About once a second, and after each change of the cluster, a step first <em>reviews</em> all rosters of this instance. It unloads stale
+ *       rosters ({@link MarkComparison}), loads missing ones ({@link RosterLoader}), and saves the results of turns.
+ *   <li>{@link Housekeeping} comes last.
+ *   <li>In a graceful shutdown, the steps run the {@link ShutdownSave} instead.
+ * </ul>
+ */
+public final class CommitLoop extends StoreLoop<CommitStatus> implements Committer {
+
+    static final long RETRY_MILLIS = 20;
+
+    private static final long REVIEW_MILLIS = 800;
+    private static final long LATE_ANSWER_MILLIS = 50;
+    private static final long STANDBY_MILLIS = 250;
+    private static final long MAX_BACKOFF_MILLIS = 1_000;
+
+    final OutageDetector outages;
+    private final Housekeeping housekeeping;
+    private final TurnSaveRate turnSaves;
+    private final IntervalTimer nextReview;
+    private final RosterRequests requests;
+    private final OwnedRosters owned;
+    private final MarkComparison comparison;
+    private final LostRowRepair repair;
+    private final GroupCommit commit;
+    private final SaveQueue saves;
+    private final RosterLoader loader;
+    private final ShutdownSave shutdownSave;
+    private final RejectionBackoff rejections = new RejectionBackoff();
+    private final AtomicBoolean isRelayRequested = new AtomicBoolean();
+    private final AtomicBoolean hasClusterChanged = new AtomicBoolean();
+
+    private volatile @Nullable Instances instances;
+    private volatile @Nullable Acknowledgments acknowledgments;
+    private volatile @Nullable HeapBudget heap;
+    private volatile BooleanSupplier crashCheck = () -> false;
+    private volatile @Nullable Relay relay;
+    private volatile Consumer<Set<RosterId>> followUpListener = targets -> {};
+
+    /** All rosters that this instance owned at this {@code nanoTime} are loaded. */
+    private volatile long loadedAsOf;
+
+    public CommitLoop(
+            FencedTable table,
+            Acknowledge acknowledge,
+            CommitStatus status,
+            ErrorHandler failures,
+            InstantSource clock,
+            LongSupplier nanoTime) {
+        super(table, status, failures, clock, nanoTime);
+        outages = new OutageDetector(acknowledge, nanoTime);
+        status.setOutageDetector(outages);
+        table.reportWaitsTo(outages);
+        housekeeping = new Housekeeping(table, clock, nanoTime);
+        turnSaves = new TurnSaveRate(status, nanoTime);
+        nextReview = new IntervalTimer(nanoTime);
+        requests = new RosterRequests(rosters, () -> instances().gate().permit(), failures, nanoTime);
+        owned = new OwnedRosters(rosters, requests, status, nanoTime);
+        comparison = new MarkComparison(table, requests, nextReview, nanoTime);
+        repair = new LostRowRepair(maintenance, requests, comparison);
+        commit = new GroupCommit(this, table, requests);
+        saves = new SaveQueue(rosters, table, requests, commit, comparison);
+        loader = new RosterLoader(this, table, requests, saves);
+        shutdownSave = new ShutdownSave(this, requests, owned, repair, comparison, saves);
+        loadedAsOf = nanoTime.getAsLong();
+    }
+
+    /** Connects the loop to the cluster, which starts after the store is opened. Must be called before the first step. */
+    public void connect(Instances instances, Acknowledgments acknowledgments, HeapBudget heap) {
+        this.instances = instances;
+        this.acknowledgments = acknowledgments;
+        this.heap = heap;
+    }
+
+    /** Sets what tells whether an instance has ended without a graceful stop; see {@link WorkerRoster#finishLoad}. */
+    public void setCrashCheck(BooleanSupplier hasSeenCrash) {
+        crashCheck = hasSeenCrash;
+    }
+
+    boolean hasSeenCrash() {
+        return crashCheck.getAsBoolean();
+    }
+
+    HeapBudget heap() {
+        return Objects.requireNonNull(heap);
+    }
+
+    /** Sets what applies the rows of the outbox. */
+    public void setRelay(Relay relay) {
+        this.relay = relay;
+    }
+
+    /** Sets what wakes the owners of rosters for which a save has written rows to the outbox. The listener must not block. */
+    public void setFollowUpListener(Consumer<Set<RosterId>> listener) {
+        followUpListener = listener;
+    }
+
+    void announceFollowUps(Set<RosterId> targets) {
+        if (!targets.isEmpty()) {
+            followUpListener.accept(targets);
+        }
+    }
+
+    /** Requests a review, because rosters may have moved, or the permit has changed. Any thread may call it. */
+    public void requestReview() {
+        hasClusterChanged.set(true);
+        wakeUp();
+    }
+
+    @Override
+    public Instances instances() {
+        return Objects.requireNonNull(instances);
+    }
+
+    Acknowledgments acknowledgments() {
+        return Objects.requireNonNull(acknowledgments);
+    }
+
+    @Override
+    public @Nullable String outage() {
+        return outages.outage();
+    }
+
+    @Override
+    public @Nullable String heapShortage() {
+        return status.heapShortage();
+    }
+
+    @Override
+    public long savedNumber(String kind, int roster) {
+        return commit.savedNumber(new RosterId(kind, roster));
+    }
+
+    @Override
+    public void requestSave(String kind, int roster) {
+        if (saves.add(new RosterId(kind, roster))) {
+            wakeUp();
+        }
+    }
+
+    @Override
+    public boolean requestRelay() {
+        isRelayRequested.set(true);
+        Relay outbox = relay;
+        boolean isNeeded = outbox == null || !outbox.isBusy();
+        if (isNeeded) {
+            wakeUp();
+        }
+        return isNeeded;
+    }
+
+    /**
+     * Blocks until the rosters that this instance owns are loaded. Returns earlier if they do not fit, if the store fails, stops, or makes no progress for 30 s, or
+     * if this thread is interrupted.
+     */
+    public void awaitLoaded() {
+        long start = nanoTime.getAsLong();
+        requestReview();
+        while (loadedAsOf - start < 0
+                && !rosters.own().isEmpty()
+                && !isStopping()
+                && heapShortage() == null
+                && !instances().gate().permit().isDenied()
+                && status.isProgressing(nanoTime.getAsLong())
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+        }
+    }
+
+    @Override
+    public long step(boolean isLast) {
+        requests.beginStep();
+        outages.watchThisThread();
+        return super.step(isLast);
+    }
+
+    @Override
+    protected long nextBackoff(long last) {
+        return last == 0 ? RETRY_MILLIS : Math.min(MAX_BACKOFF_MILLIS, last + MIN_BACKOFF_MILLIS);
+    }
+
+    /** Frequent turns do not count as unsaved changes, so the store may lack some turns even if that count is zero. */
+    @Override
+    protected boolean maySkipLastSave() {
+        return false;
+    }
+
+    @Override
+    protected long loadAndSave(boolean isLast) {
+        if (maintenance.isRequested()) {
+            comparison.requestWithin(0); // a save that has failed may have committed all the same
+        }
+        Permit permit = instances().gate().permit();
+        if (!permit.isGranted()) {
+            return standBy(isLast && permit.isDenied());
+        }
+        if (isLast) {
+            return shutdownSave.step(permit) ? DONE : RETRY_MILLIS;
+        }
+        boolean isReview = hasClusterChanged.getAndSet(false) || nextReview.isDue();
+        if (isReview) {
+            review(permit);
+        }
+        saves.flush(permit);
+        relayIfDue(isReview, permit);
+        if (requests.isIncomplete()) {
+            nextReview.shortenTo(LATE_ANSWER_MILLIS);
+        }
+        // If a roster is late, this step may not have retried the failed commit, and so does not prove that writes work
+        // again
+        if (!commit.hasFailed() || !requests.isIncomplete()) {
+            status.succeeded();
+        }
+        recordProgress();
+        long untilHousekeeping = housekeeping.runIfDue(this::loadedUnlessLoading);
+        return commit.hasBacklog() ? 0 : Math.min(untilHousekeeping, nextReview.remainingMillis());
+    }
+
+    /** Empty during a load, because a cleanup would pass the missing rosters by. */
+    private Set<RosterId> loadedUnlessLoading() {
+        Set<RosterId> loaded = owned.loaded();
+        return loaded.containsAll(owned.ids()) || heapShortage() != null ? loaded : Set.of();
+    }
+
+    /** The step of an instance that may not act. It saves nothing, but maintains the tables, because one of them holds the member list. */
+    private long standBy(boolean mayStop) {
+        nextReview.shortenTo(0);
+        if (maintenance.isDue()) {
+            owned.refresh();
+            if (mayStop && status.unsaved() == 0) {
+                return DONE;
+            }
+            try {
+                maintenance.run(owned.ids(), Set.of());
+            } catch (StoreException e) {
+                commit.forgetFailure(); // reads fail too, so the next successful read ends this outage
+                throw e;
+            }
+            // A database that is read-only or full still answers reads
+            if (!commit.hasFailed()) {
+                status.succeeded();
+            }
+        }
+        return STANDBY_MILLIS;
+    }
+
+    private void review(Permit permit) {
+        long start = nanoTime.getAsLong();
+        nextReview.restart(REVIEW_MILLIS);
+        Answers<RosterId, Summary> summaries = owned.refresh();
+        if (maintenance.isDue()) {
+            repair.checkAndRepair(owned);
+        }
+        comparison.compareIfDue(summaries.given(), permit.epoch());
+        summaries
+                .given()
+                .putAll(requests.submit(
+                        turnSaves.chooseDue(summaries.given()), id -> new SaveCommand.QueueDeferredChanges()));
+        saves.saveInBatches(summaries.given(), permit); // first, so that a load that fails stops no save
+        loader.load(summaries.absent(), permit);
+        if (owned.loaded().containsAll(owned.ids())) {
+            loadedAsOf = start;
+            loader.complete(!owned.ids().isEmpty());
+        } else if (heapShortage() == null) {
+            nextReview.shortenTo(RETRY_MILLIS);
+        }
+        if (rejections.beginRetryIfDue(status.rejected(), nanoTime.getAsLong())) {
+            saves.retryRejected(owned.withRejectedWorkers(), permit);
+        }
+    }
+
+    private void relayIfDue(boolean isReview, Permit permit) {
+        Relay outbox = relay;
+        if (outbox == null) {
+            return;
+        }
+        if (outbox.isBusy() && !isReview) {
+            nextReview.shortenTo(Relay.MAX_BUSY_MILLIS); // a review that fails does not reach the relay
+            return;
+        }
+        if (isRelayRequested.getAndSet(false) || (isReview && outbox.isDue())) {
+            // A summary has the mark too. But equal requests share a late answer, so the relay would take that of the
+            // review
+            Map<RosterId, Mark> storedMarks = requests.submit(
+                    new TreeSet<>(rosters.own()),
+                    id -> new WorkerCommand.IfCompared<>(permit.since(), new WorkerCommand.FindStoredMark()));
+            nextReview.shortenTo(outbox.apply(storedMarks, requests));
+        }
+    }
+}

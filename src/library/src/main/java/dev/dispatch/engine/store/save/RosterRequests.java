@@ -1,0 +1,213 @@
+package dev.dispatch.engine.store.save;
+
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.transport.BatchScope;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.store.ServedRosters;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Sends the commands of a {@link CommitLoop} to rosters. A roster that moves, or whose backup is frozen, answers late, and must not hold up the
+ * calls of all others. So the loop goes on with the answers that it has, and gets a late one when it repeats its request. Not thread-safe.
+ */
+public final class RosterRequests {
+
+    /** A wait ends when no answer has arrived for this time. */
+    private static final long QUIET_MILLIS = 100;
+
+    /**
+     * A late request is sent again after this time, because Hazelcast would wait 5 s for a backup that has moved. Further repetitions back off,
+     * because a huge roster is simply slow.
+     */
+    private static final long FIRST_REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A request that the loop has not repeated for this time is no longer of interest. */
+    private static final long FORGET_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final Logger log = LoggerFactory.getLogger(RosterRequests.class);
+
+    /** A command for a roster. If its answer is late, the next equal request gets that answer. */
+    public record Request<R>(RosterId roster, EntryProcessor<Integer, Roster, ? extends @Nullable R> command) {}
+
+    /**
+     * What rosters have answered in time.
+     *
+     * @param absent the subjects whose answer was null, such as because the roster does not exist
+     */
+    public record Answers<K, R>(Map<K, R> given, Set<K> absent) {}
+
+    private record Pending(CompletableFuture<?> answer, long firstSentAt, long repeatAt, long askedAt) {}
+
+    private final ServedRosters rosters;
+    private final Supplier<Permit> permit;
+    private final ErrorHandler failures;
+    private final LongSupplier nanoTime;
+    private final Map<Request<?>, Pending> late = new HashMap<>();
+    private long since;
+    private long stepAt;
+    private boolean isIncomplete;
+
+    RosterRequests(ServedRosters rosters, Supplier<Permit> permit, ErrorHandler failures, LongSupplier nanoTime) {
+        this.rosters = rosters;
+        this.permit = permit;
+        this.failures = failures;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Must be called at the start of each step of the loop. */
+    void beginStep() {
+        isIncomplete = false;
+        // The age counts up to the start of the previous step, because a long step gives the loop no chance to ask
+        // again
+        late.values().removeIf(pending -> stepAt - pending.askedAt() > FORGET_NANOS);
+        stepAt = nanoTime.getAsLong();
+    }
+
+    /** Whether an answer of this step was missing, or was a late one that may be outdated. A request without an answer may have run. */
+    boolean isIncomplete() {
+        return isIncomplete;
+    }
+
+    /** Returns the answers that have arrived and are not null. */
+    public <R> Map<RosterId, R> submit(
+            Collection<RosterId> ids,
+            Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command) {
+        return submit(ids, command, 0);
+    }
+
+    /**
+     * Submits commands that may take long. No roster counts as late within the first {@code graceMillis}, unless an instance is lost
+     * meanwhile.
+     */
+    public <R> Map<RosterId, R> submit(
+            Collection<RosterId> ids,
+            Function<RosterId, EntryProcessor<Integer, Roster, ? extends @Nullable R>> command,
+            long graceMillis) {
+        return this.<RosterId, R>ask(ids, id -> new Request<>(id, command.apply(id)), graceMillis)
+                .given();
+    }
+
+    void fireAndForget(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
+        var unused = rosters.submit(id, command)
+                .whenCompleteAsync(
+                        (answer, failure) -> {
+                            if (failure != null) {
+                                log.debug("{} may have missed {}", id, command, failure);
+                            }
+                        },
+                        Runnable::run);
+    }
+
+    /** Sends all requests before it waits for the first answer. Does not wait for a request that is already late. */
+    public <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf) {
+        return ask(subjects, requestOf, 0);
+    }
+
+    private <K, R> Answers<K, R> ask(Collection<K> subjects, Function<K, Request<R>> requestOf, long graceMillis) {
+        long present = permit.get().since();
+        if (present != since) {
+            late.clear(); // an instance was lost, so these answers may lack the confirmation of a backup
+            since = present;
+        }
+        Map<K, Request<R>> requests = new LinkedHashMap<>();
+        Map<K, Pending> sent = new LinkedHashMap<>();
+        List<CompletableFuture<?>> awaited = new ArrayList<>();
+        BatchScope.run(() -> subjects.forEach(subject -> {
+            Request<R> request = requestOf.apply(subject);
+            Pending earlier = late.isEmpty() ? null : late.remove(request);
+            Pending pending = earlier == null ? send(request) : repeatIfDue(request, earlier);
+            requests.put(subject, request);
+            sent.put(subject, pending);
+            if (earlier == null) {
+                awaited.add(pending.answer());
+            } else {
+                isIncomplete = true;
+            }
+        }));
+        await(awaited, graceMillis);
+        Answers<K, R> answers = new Answers<>(new LinkedHashMap<>(), new LinkedHashSet<>());
+        sent.forEach((subject, pending) -> {
+            if (pending.answer().isDone()) {
+                collect(subject, pending.answer(), answers);
+            } else {
+                late.put(requests.get(subject), pending);
+                isIncomplete = true;
+            }
+        });
+        return answers;
+    }
+
+    private Pending send(Request<?> request) {
+        long now = nanoTime.getAsLong();
+        return new Pending(
+                rosters.submit(request.roster(), request.command()).toCompletableFuture(),
+                now,
+                now + FIRST_REPEAT_NANOS,
+                now);
+    }
+
+    private Pending repeatIfDue(Request<?> request, Pending earlier) {
+        long now = nanoTime.getAsLong();
+        if (earlier.answer().isDone() || now - earlier.repeatAt() < 0) {
+            return new Pending(earlier.answer(), earlier.firstSentAt(), earlier.repeatAt(), now);
+        }
+        return new Pending(send(request).answer(), earlier.firstSentAt(), now + 2 * (now - earlier.firstSentAt()), now);
+    }
+
+    private void await(List<CompletableFuture<?>> answers, long graceMillis) {
+        long graceEndsAt = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(graceMillis);
+        while (!answers.isEmpty()) {
+            try {
+                // Answers mostly arrive in order, so this thread wakes only once
+                answers.get(answers.size() - 1).get(QUIET_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                // The caller looks at each answer
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
+            // The loss of an instance ends the grace, because turns and calls then need this thread to compare rosters
+            boolean hasGrace =
+                    nanoTime.getAsLong() - graceEndsAt < 0 && permit.get().isGrantedSince(since);
+            if (!answers.removeIf(CompletableFuture::isDone) && !hasGrace) {
+                return;
+            }
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the answer is that of an equal request
+    private <K, R> void collect(K subject, CompletableFuture<?> done, Answers<K, R> answers) {
+        try {
+            R answer = (R) done.join();
+            if (answer == null) {
+                answers.absent().add(subject);
+            } else {
+                answers.given().put(subject, answer);
+            }
+        } catch (CompletionException e) {
+            isIncomplete = true;
+            failures.handleError(e);
+        }
+    }
+}

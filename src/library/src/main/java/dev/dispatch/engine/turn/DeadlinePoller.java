@@ -1,0 +1,84 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.grid.registry.RosterQuery.SweepReport;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Polls the rosters of this instance for their next deadlines. A roster normally announces a deadline to its watcher, but it has no
+ * watcher after a load, move or merge. The sweeps back off while they find no such roster. Only the thread of the {@link TurnLoop}
+ * calls it.
+ */
+final class DeadlinePoller {
+    private static final long MIN_PAUSE_MILLIS = 100;
+    private static final long MAX_PAUSE_MILLIS = 10_000;
+
+    /**
+     * The sweeps of many kinds can overload the partition threads. So the pause after a sweep is a multiple of its duration, up to a
+     * limit.
+     */
+    private static final int PAUSE_PER_DURATION = 10;
+
+    private static final long MAX_OVERLOAD_MILLIS = 2_000;
+
+    private final KindRosters rosters;
+    private final InstantSource clock;
+    private final Executor loop;
+    private final ErrorHandler failures;
+
+    private Set<Integer> swept = Set.of();
+    private long sweptAt;
+    private long pause = MIN_PAUSE_MILLIS;
+    private long overloadPause;
+
+    /** {@code loop} runs a task in the thread of the loop. */
+    DeadlinePoller(KindRosters rosters, InstantSource clock, Executor loop, ErrorHandler failures) {
+        this.rosters = rosters;
+        this.clock = clock;
+        this.loop = loop;
+        this.failures = failures;
+    }
+
+    void resetBackoff() {
+        pause = MIN_PAUSE_MILLIS;
+    }
+
+    long millisUntilNext(long now) {
+        return Math.max(pause, overloadPause) - Math.abs(now - sweptAt);
+    }
+
+    /** Begins a sweep if one is due, or if the set of own rosters has changed. A roster that is not loaded has no report. */
+    void sweep(Set<Integer> own, long now, Consumer<Map<Integer, SweepReport>> reported) {
+        if (own.equals(swept) && millisUntilNext(now) > 0) {
+            return;
+        }
+        swept = own;
+        sweptAt = now;
+        pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);
+        overloadPause = MAX_OVERLOAD_MILLIS; // until the answer
+        rosters.sweep(own)
+                .whenCompleteAsync(
+                        (reports, failure) -> {
+                            long took = clock.millis() - now;
+                            loop.execute(() -> {
+                                if (failure != null) {
+                                    resetBackoff();
+                                    failures.handleError(failure);
+                                    return;
+                                }
+                                overloadPause = Math.min(MAX_OVERLOAD_MILLIS, PAUSE_PER_DURATION * took);
+                                if (reports.size() < own.size()
+                                        || !reports.values().stream().allMatch(SweepReport::atHome)) {
+                                    resetBackoff();
+                                }
+                                reported.accept(reports);
+                            });
+                        },
+                        Runnable::run);
+    }
+}

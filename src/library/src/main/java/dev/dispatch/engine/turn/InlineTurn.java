@@ -1,0 +1,37 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.turn.observation.CauseChain;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * An attempt that has run in the calling thread, without a {@link TurnLoop}. The test kit takes its turns in this way.
+ *
+ * @param thrown what the attempt has thrown, followed by its causes; empty if the attempt has succeeded
+ */
+public record InlineTurn(TurnResult result, List<Throwable> thrown) {
+    /**
+     * Runs one attempt of each worker, in order.
+     *
+     * @param due the workers that an exchange has handed out
+     * @param withdrawn the tokens of attempts that must not begin; an earlier turn may add to this set
+     */
+    public static <S> List<InlineTurn> runAll(
+            WorkerKind<S> kind, List<WorkerSnapshot> due, Set<Long> withdrawn, InstantSource clock) {
+        List<InlineTurn> ended = new ArrayList<>();
+        for (WorkerSnapshot worker : due) {
+            RunningTurn<S> turn = new RunningTurn<>(
+                    kind, 0, worker, withdrawn, null, clock, () -> TimeUnit.MILLISECONDS.toNanos(clock.millis()));
+            if (turn.run(null)) {
+                CauseChain causes = turn.failedWith();
+                ended.add(new InlineTurn(turn.result(), causes == null ? List.of() : causes.chain()));
+            }
+        }
+        return ended;
+    }
+}

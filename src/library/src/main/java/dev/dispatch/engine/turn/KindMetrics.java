@@ -1,0 +1,182 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.worker.Workers;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The meters of a kind at this instance. Also logs which setting makes turns late. */
+final class KindMetrics {
+    private static final long LATE_MILLIS = 5_000;
+    private static final long WARN_MILLIS = 60_000;
+    private static final long WINDOW_MILLIS = 40_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final Meters meters;
+    private final String kind;
+    private final SharedScan<WorkerRoster.Count> scan;
+
+    private final LongConsumer completed;
+    private final LongConsumer failed;
+    private final Runnable timeouts;
+    private final Runnable skipped;
+
+    /** Empty unless the kind receives messages. */
+    private final Map<TurnResult.Outcome, LongConsumer> messages = new EnumMap<>(TurnResult.Outcome.class);
+
+    /** The greatest lateness in each of the last three windows, the present one first. */
+    private final long[] windows = new long[3];
+
+    private long windowSince;
+    private volatile long maxLatenessMillis;
+
+    private volatile int running;
+    private long maxLatenessSinceReport;
+    private long warnedAt;
+
+    /** {@code workers} counts the workers in the rosters of this instance. */
+    KindMetrics(Meters meters, WorkerKind<?> kind, Supplier<WorkerRoster.Count> workers) {
+        this.meters = meters;
+        this.kind = kind.name();
+        this.scan = new SharedScan<>(workers, System::nanoTime);
+
+        this.completed = turns("completed");
+        this.failed = turns("failed");
+        this.timeouts = meters.counter(
+                "dispatch.workers.timeouts",
+                "Attempts that have ended here after their timeout, with any outcome",
+                "kind",
+                this.kind);
+        this.skipped = (kind.isRecurring() ? meters : Meters.NONE)
+                .counter(
+                        "dispatch.recurring.skipped",
+                        "Runs of recurring jobs that have used up their attempts here",
+                        "kind",
+                        this.kind);
+        if (kind.receives()) {
+            for (TurnResult.Outcome outcome : TurnResult.Outcome.values()) {
+                messages.put(outcome, messages(outcome));
+            }
+        }
+        scanned("dispatch.workers.alive", "Workers that live here", WorkerRoster.Count::workers);
+        scanned("dispatch.workers.failing", "Workers here whose last attempt has failed", WorkerRoster.Count::failing);
+        scanned("dispatch.workers.paused", "Workers here that are paused", WorkerRoster.Count::paused);
+        scanned(
+                "dispatch.workers.gave.up",
+                "Workers here that are paused because a turn has used up its attempts",
+                WorkerRoster.Count::gaveUp);
+        // For all kinds, because another version of the application may have sent messages
+        scanned(
+                "dispatch.messages.waiting",
+                "Messages in the mailboxes here",
+                count -> count.mail().waiting());
+        scanned(
+                "dispatch.messages.oldest.seconds",
+                "Age of the oldest message that is first in a mailbox here",
+                count -> ageSeconds(count.mail()));
+        scanned(
+                "dispatch.messages.dead.letters",
+                "Dead letters here",
+                count -> count.mail().deadLetters());
+        gauge("running", "Turns that run here", () -> running);
+        gauge(
+                "lateness.max.seconds",
+                "Greatest lateness of a turn in the last two minutes",
+                () -> maxLatenessMillis / 1e3);
+    }
+
+    private void gauge(String name, String description, Supplier<Number> value) {
+        meters.gauge("dispatch.workers." + name, description, null, value, "kind", kind);
+    }
+
+    private void scanned(String name, String description, Function<WorkerRoster.Count, Number> value) {
+        meters.gauge(name, description, null, () -> value.apply(scan.read(name)), "kind", kind);
+    }
+
+    private static double ageSeconds(MailCount mail) {
+        return Math.max(0, System.currentTimeMillis() - mail.oldestSentAt()) / 1e3;
+    }
+
+    private LongConsumer messages(TurnResult.Outcome outcome) {
+        String tag = switch (outcome) {
+            case COMPLETED, FINISHED -> "completed";
+            case DUPLICATE -> "duplicate";
+            case FAILED, OUT_OF_MEMORY -> "failed";
+            case GAVE_UP, SKIPPED -> "gave_up";
+            case POSTPONED -> "postponed";
+        };
+        return meters.timer(
+                "dispatch.messages.attempts",
+                "Attempts of messages that have ended here, with their duration",
+                "kind",
+                kind,
+                "outcome",
+                tag);
+    }
+
+    private LongConsumer turns(String outcome) {
+        return meters.timer(
+                "dispatch.workers.turns",
+                "Attempts of turns that have ended here, with their duration",
+                "kind",
+                kind,
+                "outcome",
+                outcome);
+    }
+
+    /** The greatest lateness of a turn in the last two minutes. Any thread may ask. */
+    Duration lateness() {
+        return Duration.ofMillis(maxLatenessMillis);
+    }
+
+    void count(RunningTurn<?> turn, long now) {
+        TurnResult.Outcome outcome = turn.result().outcome();
+        if (turn.isMessage()) {
+            messages.getOrDefault(outcome, nanos -> {}).accept(turn.nanos());
+        } else if (outcome != TurnResult.Outcome.POSTPONED) {
+            (turn.result().isFailure() ? failed : completed).accept(turn.nanos());
+        }
+        if (outcome == TurnResult.Outcome.SKIPPED) {
+            skipped.run();
+        }
+        maxLatenessSinceReport = Math.max(maxLatenessSinceReport, turn.lateness(now));
+        if (turn.isTimedOut()) {
+            timeouts.run();
+        }
+    }
+
+    /**
+     * Updates the gauges, and warns of late turns. Must be called once a second while the kind has work, and now and then at rest.
+     *
+     * @param waitMillis how long the oldest due turn has been unable to begin
+     * @param bottleneck the probable reason if turns are late; null if none is known
+     */
+    void report(int busyThreads, long waitMillis, @Nullable String bottleneck, long now) {
+        running = busyThreads;
+        long late = Math.max(maxLatenessSinceReport, waitMillis);
+        maxLatenessSinceReport = 0;
+        if (Math.abs(now - windowSince) >= WINDOW_MILLIS) {
+            windowSince = now;
+            System.arraycopy(windows, 0, windows, 1, windows.length - 1);
+            windows[0] = 0;
+        }
+        windows[0] = Math.max(windows[0], late);
+        maxLatenessMillis = Arrays.stream(windows).max().orElse(0);
+        if (late > LATE_MILLIS && Math.abs(now - warnedAt) > WARN_MILLIS && bottleneck != null) {
+            warnedAt = now;
+            log.warn("Turns of {} are {} s late: {}", kind, late / 1_000, bottleneck);
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.TurnResult.Outcome;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.turn.observation.CauseChain;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An attempt to handle the first message in a worker's mailbox. */
+final class MessageTask<S> implements TurnTask<S> {
+    private static final int DEFAULT_MAX_ATTEMPTS = 10;
+
+    private static final long MIN_POSTPONEMENT_MILLIS = 500;
+
+    /** A message that another version must handle is checked rarely, because each postponement writes a row. */
+    private static final long MAX_VERSION_WAIT_MILLIS = 30_000;
+
+    private static final long MAX_STORE_WAIT_MILLIS = 5_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final WorkerKind<S> kind;
+    private final WorkerSnapshot worker;
+    private final WorkerEntry entry;
+    private final WorkerEntry.Attempt attempt;
+    private final Envelope envelope;
+    private final Message message;
+    private final @Nullable StoredKeys keys;
+    private @Nullable WorkerMessage<S> decoded;
+
+    MessageTask(WorkerKind<S> kind, WorkerSnapshot worker, @Nullable StoredKeys keys) {
+        this.kind = kind;
+        this.worker = worker;
+        this.entry = WorkerEntry.of(worker);
+        this.attempt = Objects.requireNonNull(entry.attempt());
+        this.envelope = Objects.requireNonNull(attempt.message());
+        this.message = envelope.message();
+        this.keys = keys;
+    }
+
+    @Override
+    public String identity() {
+        return message.id().toString();
+    }
+
+    /** A name has no line breaks, so different keys and names never give the same text. */
+    @Override
+    public String idSource() {
+        return message.key() == null ? identity() : kind.name() + "\n" + message.name() + "\n" + message.key();
+    }
+
+    @Override
+    public long dueAt() {
+        return message.sentAt();
+    }
+
+    /** The wait behind earlier messages of the same worker does not count, because more threads would not shorten that wait. */
+    @Override
+    public long dueSince() {
+        return entry.dueSince(envelope.dueAt());
+    }
+
+    @Override
+    public int failedAttempts() {
+        return envelope.attempts();
+    }
+
+    @Override
+    public long failingSince() {
+        return envelope.failingSince();
+    }
+
+    @Override
+    public @Nullable Ending prepare(long now) {
+        try {
+            if (attempt.isRepeat() || isKeyStored(now)) {
+                return new Ending(Outcome.DUPLICATE, scheduledTurn(), "");
+            }
+        } catch (StoreException e) {
+            return postpone("Cannot check the idempotency key: " + e.getMessage(), MAX_STORE_WAIT_MILLIS, now);
+        }
+        try {
+            decoded = decode();
+            return null;
+        } catch (IllegalStateException e) {
+            // Another version has sent the message. If a constructor refuses it instead, the attempt fails
+            return postpone(String.valueOf(e.getMessage()), MAX_VERSION_WAIT_MILLIS, now);
+        }
+    }
+
+    private boolean isKeyStored(long now) {
+        return keys != null && message.key() != null && keys.contains(kind.name(), message.name(), message.key(), now);
+    }
+
+    @SuppressWarnings("unchecked") // the bean has declared the types of the codec
+    private WorkerMessage<S> decode() {
+        if (kind.messages() == null) {
+            throw new IllegalStateException("In this version, the bean does not implement Receiver");
+        }
+        return (WorkerMessage<S>) kind.messages().read(message.type(), message.body());
+    }
+
+    /** Nothing counts postponements, so the delay grows with the age of the message. */
+    private Ending postpone(String reason, long maxMillis, long now) {
+        long delay = Math.max(MIN_POSTPONEMENT_MILLIS, Math.min((now - message.sentAt()) / 2, maxMillis));
+        return new Ending(Outcome.POSTPONED, entry, now + delay, CauseChain.line(reason));
+    }
+
+    @Override
+    public S call(S state, RunningTurn<S> turn) throws Exception {
+        turn.addArgument(Objects.requireNonNull(decoded), this::decode);
+        return kind.receiver().receive(state, decoded, turn);
+    }
+
+    @Override
+    public Deadline nextDeadline(S after, long now) {
+        Deadline present = scheduledTurn();
+        Timing timing = kind.timing(after);
+        if (timing.isScheduleOf(present)) {
+            return present;
+        }
+        if (hasChangedSchedule(after)) {
+            return timing.afterUpdate(present, entry.lastDueAt(), now);
+        }
+        // A deploy has changed the schedule, and the review may never find a busy receiver at rest
+        return ScheduleReview.afterDeploy(worker.name(), entry, attempt.dueAt(), timing, now);
+    }
+
+    private boolean hasChangedSchedule(S after) {
+        S before = kind.codec().read(entry.state()).state(); // the receiver may have modified its copy
+        try {
+            // Asks twice, because the application may compute a time from the clock
+            Timing first = kind.timing(before);
+            return !kind.timing(after).isBetween(first, kind.timing(before));
+        } catch (RuntimeException e) {
+            log.debug(
+                    "The schedule of {} ({}) failed; a message has repaired the state", worker.name(), kind.name(), e);
+            return true;
+        }
+    }
+
+    @Override
+    public @Nullable UsedKey usedKey(long now) {
+        return message.key() == null
+                ? null
+                : new UsedKey(
+                        message.name(),
+                        message.key(),
+                        now + kind.settings().keepKeys().toMillis());
+    }
+
+    @Override
+    public Ending afterFailure(Failure failure, long now) {
+        if (failure.isAborted()) {
+            return new Ending(Outcome.POSTPONED, entry, now, failure.text());
+        }
+        int maxAttempts = message.caller() != null
+                ? 1
+                : Objects.requireNonNullElse(kind.settings().maxAttempts(), DEFAULT_MAX_ATTEMPTS);
+        String rejection = Rejections.describe(failure.causes());
+        if (failedAttempts() >= maxAttempts - 1 || rejection != null) {
+            return new Ending(Outcome.GAVE_UP, entry, now, Objects.requireNonNullElse(rejection, failure.text()));
+        }
+        long retryAt = failure.retryAt() != null
+                ? failure.retryAt()
+                : now + RetryBackoff.jitteredMillis(kind.settings(), failedAttempts() + 1, worker);
+        return new Ending(Outcome.FAILED, entry, retryAt, failure.text());
+    }
+
+    private Deadline scheduledTurn() {
+        return entry.deadline(attempt.dueAt());
+    }
+}

@@ -1,0 +1,63 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.store.WorkerStore;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.WorkerOrder;
+import dev.dispatch.grid.roster.WorkerQuery;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.worker.Workers;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Refuses the start if the existing states of a kind were written with another naming strategy of Jackson. It checks only a sample.
+ * Any other such state is refused when it is read.
+ */
+public final class NamingStrategyCheck {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private NamingStrategyCheck() {}
+
+    /** Checks a sample from the other instances, or else from the store. Must be called before this instance loads rosters. */
+    public static void run(WorkerKind<?> kind, KindRosters rosters, boolean hasOthers, Optional<WorkerStore> store) {
+        List<byte[]> states = hasOthers ? sample(rosters) : List.of();
+        if (states.isEmpty() && store.isPresent()) {
+            states = store.get().sampleStates(kind.name());
+        }
+        List<String> mismatches = states.stream()
+                .map(state -> kind.codec().namingMismatch(state))
+                .filter(Objects::nonNull)
+                .toList();
+        // A single state, perhaps edited by hand, must not keep the others from running
+        if (2 * mismatches.size() > states.size()) {
+            throw new StartRefusedException("The workers of %s were written with another naming strategy. %s"
+                    .formatted(kind.name(), mismatches.get(0)));
+        }
+    }
+
+    /** One state of each roster; none if the rosters do not answer soon. */
+    private static List<byte[]> sample(KindRosters rosters) {
+        WorkerQuery any = new WorkerQuery("", WorkerOrder.NAME, false, null);
+        return rosters
+                .submit(rosters.all(), new RosterQuery.SelectWorkers(any, 1))
+                .toCompletableFuture()
+                .completeOnTimeout(Map.of(), 2, TimeUnit.SECONDS)
+                .exceptionally(failure -> {
+                    log.debug("Could not sample the states at the other instances", failure);
+                    return Map.of();
+                })
+                .join()
+                .values()
+                .stream()
+                .flatMap(slice -> slice.workers().stream())
+                .map(worker -> WorkerEntry.of(worker).state())
+                .toList();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.RosterNews;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.turn.observation.FailureLog;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ErrorHandler;
+
+/** Acts on the {@link RosterNews} of a kind: asks for saves, logs what was given up, and tells the listener. Only the thread of the {@link TurnLoop} calls it. */
+final class NewsHandler {
+    private final WorkerKind<?> kind;
+    private final KindRosterClient client;
+    private final @Nullable Committer committer;
+    private final NewsListener listener;
+    private final ErrorHandler errors;
+
+    // These have their own rate limits, so that the failed attempts before them cannot hide them
+    private final FailureLog deadLetters;
+    private final FailureLog gaveUp;
+
+    NewsHandler(
+            WorkerKind<?> kind,
+            KindRosterClient client,
+            @Nullable Committer committer,
+            NewsListener listener,
+            ErrorHandler errors) {
+        this.kind = kind;
+        this.client = client;
+        this.committer = committer;
+        this.listener = listener;
+        this.errors = errors;
+        String name = kind.name();
+        this.deadLetters = new FailureLog(
+                name, "A message to", "More messages to " + name + " become dead letters", System::nanoTime);
+        this.gaveUp =
+                new FailureLog(name, "A turn of", "More turns of " + name + " use up their attempts", System::nanoTime);
+    }
+
+    void handle(int roster, RosterNews news) {
+        if (news.equals(RosterNews.NONE)) {
+            return;
+        }
+        if (news.needsSave() && committer != null) {
+            committer.requestSave(kind.name(), roster);
+        }
+        news.deadLetters().forEach(this::logDeadLetter);
+        news.gaveUp().forEach(this::logGaveUp);
+        try {
+            listener.on(kind.name(), roster, savesSendReplies() ? withoutReplies(news) : news);
+        } catch (RuntimeException e) {
+            errors.handleError(e); // the turns of the same answer must still begin
+        }
+    }
+
+    private boolean savesSendReplies() {
+        return committer != null
+                && committer.outage() == null
+                && client.properties().store().acknowledge() != Acknowledge.MEMORY;
+    }
+
+    private static RosterNews withoutReplies(RosterNews news) {
+        return new RosterNews(news.deadLetters(), news.gaveUp(), List.of(), news.needsSave(), news.hasFollowUps());
+    }
+
+    private void logDeadLetter(Envelope letter) {
+        deadLetters.log(
+                letter.name(),
+                "is now a dead letter (%s, id %s): %s"
+                        .formatted(letter.message().type(), letter.id(), letter.failure()));
+    }
+
+    private void logGaveUp(RosterNews.GaveUp worker) {
+        String next =
+                kind.isRecurring() ? "the job waits for its next time" : "the worker is paused until it is resumed";
+        gaveUp.log(
+                worker.name(),
+                "gave up after attempt %d, and %s: %s".formatted(worker.attempts(), next, worker.failure()));
+    }
+}

@@ -1,0 +1,73 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.grid.roster.Roster;
+
+/** What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not thread-safe. */
+final class RosterForecast {
+    private static final int MIN_REQUEST = 8;
+
+    private boolean isLoaded;
+    private long nextTurnAt = Roster.NEVER;
+    private boolean hasSuspect;
+    private boolean hasBacklog;
+
+    /** The size of the last answer that had any turns. */
+    private int lastBatch;
+
+    /** The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake the answer. */
+    private long announcedAt = Roster.NEVER;
+
+    /** Since when the oldest due turn has waited in the roster, as the last answer said. */
+    private long waitingSince = Roster.NEVER;
+
+    /** Since when a turn is known to be due, if the roster has not answered since then. */
+    private long unansweredSince = Roster.NEVER;
+
+    long nextTurnAt() {
+        return nextTurnAt;
+    }
+
+    /** Whether a worker is due that is suspected of crashing instances. */
+    boolean hasSuspect() {
+        return hasSuspect;
+    }
+
+    /** How many turns to ask for. The request reserves capacity until its answer, so a needlessly large one would delay other rosters. */
+    int turnsToRequest() {
+        if (!isLoaded) {
+            return 0; // such a roster could not fence an exchange that has timed out, and arrives after the load
+        }
+        return hasBacklog ? Integer.MAX_VALUE : MIN_REQUEST + 2 * lastBatch;
+    }
+
+    /** How long the oldest due turn has waited in the roster, in milliseconds. Must be called about once a second. */
+    long sampleLongestWait(boolean isOwn, long now) {
+        unansweredSince = isOwn && nextTurnAt <= now ? Math.min(unansweredSince, now) : Roster.NEVER;
+        return isOwn ? now - Math.min(now, Math.min(waitingSince, unansweredSince)) : 0;
+    }
+
+    void setLoaded(boolean loaded) {
+        isLoaded = loaded;
+    }
+
+    /** Notes a deadline that has become known outside an answer. */
+    void expectTurnAt(long time) {
+        announcedAt = Math.min(announcedAt, time);
+        nextTurnAt = Math.min(nextTurnAt, time);
+    }
+
+    void onExchangeSent() {
+        announcedAt = Roster.NEVER;
+    }
+
+    void onAnswer(Exchange.Answer answer, int takenTurns, long sentAt) {
+        isLoaded |= answer.isAtHome();
+        nextTurnAt = Math.min(answer.nextTurnAt(), announcedAt);
+        hasSuspect = answer.hasSuspect();
+        hasBacklog = answer.nextTurnAt() <= sentAt;
+        lastBatch = takenTurns == 0 ? lastBatch : takenTurns;
+        waitingSince = answer.waitingSince();
+        unansweredSince = Roster.NEVER;
+    }
+}

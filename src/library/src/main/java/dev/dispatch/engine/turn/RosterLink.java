@@ -1,0 +1,270 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.TurnResults;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.registry.RosterQuery.SweepReport;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This instance's end of the exchanges with one roster. It buffers results, decides when the next exchange is due, and retries an exchange that gets no
+ * answer. One exchange is in flight at a time. Only the thread of the {@link TurnLoop} calls it.
+ */
+final class RosterLink {
+    /** How long a result may wait for the other running turns of its roster, to share an exchange with them. */
+    private static final long LINGER_MILLIS = 20;
+
+    /** How long the news of a roster may wait while this instance has no capacity for turns. */
+    private static final long NEWS_MILLIS = 100;
+
+    private static final long MIN_TIMEOUT_MILLIS = 1_000;
+    private static final long MAX_TIMEOUT_MILLIS = 30_000;
+
+    final int key;
+    final OpenAttempts attempts = new OpenAttempts();
+    final RosterForecast forecast = new RosterForecast();
+
+    private final List<TurnResult> undelivered = new ArrayList<>();
+    private long deliverAt = Roster.NEVER;
+    private boolean isOwn = true;
+
+    /** Whether the roster needs an exchange at once. For example, it counts a cancelled attempt as running, or does not know its new owner. */
+    private boolean needsSync = true;
+
+    private @Nullable Exchange inFlight;
+
+    /** The first token of the latest exchange, which identifies that exchange. */
+    private long latestToken;
+
+    /** The timeout of an exchange, which backs off while answers are slow. Hazelcast itself would wait 5 s for a backup that has moved. */
+    private long timeoutMillis = MIN_TIMEOUT_MILLIS;
+
+    RosterLink(int key) {
+        this.key = key;
+    }
+
+    boolean isOwn() {
+        return isOwn;
+    }
+
+    void setOwn(boolean own) {
+        if (isOwn != own) {
+            resync(); // an exchange in flight may wait for a backup that has moved, and reserves capacity meanwhile
+        }
+        isOwn = own;
+        if (!own) {
+            needsSync |= attempts.removeParked();
+            cancelQueued(); // a roster at another instance cannot withdraw them
+        }
+    }
+
+    long nextTurnAt() {
+        return forecast.nextTurnAt();
+    }
+
+    boolean hasDueTurns(long time) {
+        return isOwn && nextTurnAt() <= time;
+    }
+
+    /** Whether an exchange could begin now, and fetch turns that were due by this time. */
+    boolean canFetch(long time) {
+        return inFlight == null && hasDueTurns(time);
+    }
+
+    /** Whether an exchange is due by this time, even if this instance has no capacity for more turns. */
+    boolean mustDeliver(long time) {
+        return inFlight == null && (needsSync || deliverAt <= time);
+    }
+
+    /** When the next exchange is due after this time; {@link Roster#NEVER} if an answer or a free thread must come first. */
+    long nextExchangeAfter(long time) {
+        return inFlight != null
+                ? Roster.NEVER
+                : Math.min(deliverAt, isOwn && nextTurnAt() > time ? nextTurnAt() : Roster.NEVER);
+    }
+
+    /** Whether no attempt is open, and the roster knows how each one has ended. */
+    boolean isIdle() {
+        return !needsSync && inFlight == null && attempts.isEmpty() && undelivered.isEmpty();
+    }
+
+    /** The open attempts, plus those that the exchange in flight may bring. */
+    int turnCount() {
+        return attempts.size() + requestedTurns();
+    }
+
+    /** How many turns the exchange in flight may bring. */
+    int requestedTurns() {
+        return inFlight == null || inFlight.request() == null
+                ? 0
+                : inFlight.request().limit();
+    }
+
+    /** Whether this instance has, or has asked for, the turn of a worker that is suspected of crashing instances. */
+    boolean runsSuspect() {
+        return (inFlight != null
+                        && inFlight.request() != null
+                        && inFlight.request().takesSuspect())
+                || attempts.hasSuspect();
+    }
+
+    /** How long the oldest due turn has been unable to begin, in milliseconds. Must be called about once a second. */
+    long sampleLongestWait(long now) {
+        return Math.max(forecast.sampleLongestWait(isOwn, now), attempts.longestWait(now));
+    }
+
+    /** Buffers the result of a turn for an exchange; see {@link ExchangeRounds#piggybackMillis}. */
+    void addResult(RunningTurn<?> turn, long now, long piggybackMillis) {
+        attempts.remove(turn);
+        TurnResult result = turn.result();
+        long untilNextFetch = hasDueTurns(now + piggybackMillis) ? nextTurnAt() - now : 0;
+        long wait = Math.max(untilNextFetch, attempts.isEmpty() ? 0 : LINGER_MILLIS);
+        long nextTurnOfWorker = Math.max(now, result.next().at());
+        deliverAt = Math.min(deliverAt, Math.min(now + wait, nextTurnOfWorker));
+        undelivered.add(result);
+        needsSync |= turn.isUrgent();
+    }
+
+    /** Returns a turn to the roster without its result, as if it had not begun. */
+    void giveBack(RunningTurn<?> turn) {
+        attempts.remove(turn);
+        needsSync = true;
+    }
+
+    /** Like {@link #giveBack}, but waits until the roster has moved, or until {@link #flush}. Otherwise this instance would get the turn again. */
+    void giveBackAfterMove(RunningTurn<?> turn) {
+        if (isOwn) {
+            attempts.park(turn);
+        } else {
+            giveBack(turn);
+        }
+    }
+
+    /** Makes the buffered results due now, and gives back the turns that wait for a move. */
+    void flush() {
+        needsSync |= attempts.removeParked();
+        needsSync |= !undelivered.isEmpty();
+    }
+
+    void cancelQueued() {
+        needsSync |= attempts.cancelQueued();
+    }
+
+    void cancelWithdrawn() {
+        needsSync |= attempts.cancelWithdrawn(inFlight == null ? Long.MAX_VALUE : inFlight.firstToken());
+    }
+
+    /** Interrupts the open attempts, and asks for an exchange if there are any. */
+    void interrupt(String reason) {
+        needsSync |= !attempts.isEmpty();
+        attempts.interrupt(reason);
+    }
+
+    /** Creates the next exchange, with all buffered results. The caller must send it. */
+    Exchange beginExchange(
+            Placement here,
+            Instances instances,
+            Exchange.@Nullable Request request,
+            long firstToken,
+            long epoch,
+            boolean isStopping) {
+        inFlight = new Exchange(
+                here,
+                instances.process(),
+                instances.host(),
+                isOwn ? request : null,
+                firstToken,
+                TurnResults.of(undelivered),
+                attempts.tokens(),
+                epoch,
+                isStopping,
+                instances.clusterTime());
+        undelivered.clear();
+        deliverAt = Roster.NEVER;
+        needsSync = false;
+        latestToken = firstToken;
+        forecast.onExchangeSent();
+        return inFlight;
+    }
+
+    boolean isInFlight(Exchange sent) {
+        return inFlight != null && inFlight.firstToken() == sent.firstToken();
+    }
+
+    /** Ends the exchange in flight. This instance runs the {@code taken} turns of the answer, and the next exchange gives the others back. */
+    void completeExchange(Exchange.Answer answer, List<? extends RunningTurn<?>> taken, long now) {
+        adaptTimeout(now);
+        forecast.onAnswer(answer, taken.size(), sentAt());
+        inFlight = null;
+        needsSync |= taken.size() < answer.due().size();
+        needsSync |= attempts.revoke(answer.revoked());
+        taken.forEach(attempts::add);
+        cancelWithdrawn();
+    }
+
+    /** Asks for a new exchange, which replaces any exchange in flight. The roster ignores a result that arrives twice. */
+    void resync() {
+        if (inFlight != null) {
+            inFlight.results().forEach(undelivered::add);
+        }
+        inFlight = null;
+        needsSync = true;
+    }
+
+    /** Enforces the timeouts of the exchange and of the attempts, and gives back the attempts whose threads have died. */
+    void enforceTimeouts(long now) {
+        needsSync |= attempts.removeAbandoned();
+        deliverAt = undelivered.isEmpty() ? deliverAt : Math.min(deliverAt, now); // the clock may have stepped back
+        if (inFlight != null && Math.abs(now - sentAt()) > timeoutMillis) {
+            adaptTimeout(now);
+            resync();
+        }
+        attempts.enforceTimeouts();
+    }
+
+    private void adaptTimeout(long now) {
+        timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(2 * (now - sentAt()), MAX_TIMEOUT_MILLIS));
+    }
+
+    private long sentAt() {
+        return Objects.requireNonNull(inFlight).here().since().toEpochMilli();
+    }
+
+    /** Notes a deadline that the roster has announced after an exchange. If a newer exchange has begun, its answer brings that deadline. */
+    void onAnnouncement(long tokenOfExchange, long dueAt) {
+        if (tokenOfExchange == latestToken) {
+            forecast.expectTurnAt(dueAt);
+        }
+    }
+
+    /**
+     * Notes that the roster has a message or news. They count as due in the last round, so the next exchange waits only for capacity. Without
+     * capacity, an exchange fetches the news a little later, so that not every send costs a useless exchange.
+     */
+    void onExchangeNeeded(long tokenOfExchange, long lastRoundAt, long now) {
+        if (tokenOfExchange == latestToken) {
+            forecast.expectTurnAt(Math.min(lastRoundAt, now));
+            deliverAt = Math.min(deliverAt, now + NEWS_MILLIS);
+        }
+    }
+
+    /**
+     * Notes the report of a sweep, unless an exchange brings newer information.
+     *
+     * @param report null if the roster is not loaded
+     * @param nextToken the first unused token when the sweep began
+     */
+    void onSweep(@Nullable SweepReport report, long nextToken) {
+        forecast.setLoaded(report != null);
+        if (report != null && latestToken < nextToken && inFlight == null) {
+            forecast.expectTurnAt(report.nextTurnAt());
+            needsSync |= !report.atHome(); // such as after the roster was loaded from the store
+        }
+    }
+}

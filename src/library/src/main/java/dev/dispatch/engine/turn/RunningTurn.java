@@ -1,0 +1,351 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.TurnEffects;
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.TurnResult.Outcome;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.history.FailureGroup;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.engine.turn.TurnTask.Ending;
+import dev.dispatch.engine.turn.observation.CauseChain;
+import dev.dispatch.engine.turn.pool.PoolTicket;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Workers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt of a {@link TurnTask}. {@link #callWorker} reads the state, calls the worker, and computes the result: the new state with its deadline, or
+ * the time of the retry. The worker sees this object as its {@link Turn}.
+ *
+ * <p>The attempt runs in one thread. Other threads stop it through its {@link #control}.
+ */
+final class RunningTurn<S> implements Turn {
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    final AttemptControl control = new AttemptControl();
+    final TurnRequests requests = new TurnRequests();
+
+    private final WorkerKind<S> kind;
+    private final int rosterKey;
+    private final WorkerSnapshot worker;
+    private final WorkerEntry entry;
+    private final WorkerEntry.Attempt attempt;
+    private final Set<Long> withdrawn;
+    private final InstantSource clock;
+    private final LongSupplier nanoTime;
+    private final TurnTask<S> task;
+    private final List<TryArgument> arguments = new ArrayList<>(2);
+    private @Nullable String id;
+    private @Nullable String traceId;
+    private volatile @Nullable PoolTicket poolTicket;
+
+    private boolean wasAttempted;
+    private volatile long startNanos;
+    private long nanos;
+    private @Nullable CauseChain failedWith;
+    private volatile @Nullable TurnResult result;
+
+    /** The attempt does not begin if its token is among the {@code withdrawn} ones by then. {@code keys} is null without a store. */
+    RunningTurn(
+            WorkerKind<S> kind,
+            int rosterKey,
+            WorkerSnapshot worker,
+            Set<Long> withdrawn,
+            @Nullable StoredKeys keys,
+            InstantSource clock,
+            LongSupplier nanoTime) {
+        this.rosterKey = rosterKey;
+        this.kind = kind;
+        this.worker = worker;
+        this.entry = WorkerEntry.of(worker);
+        this.attempt = Objects.requireNonNull(entry.attempt());
+        this.withdrawn = withdrawn;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.task = entry.isReceiving() ? new MessageTask<>(kind, worker, keys) : new ScheduledTask<>(kind, worker);
+    }
+
+    /**
+     * Runs the attempt and sets its result, or returns false if it was cancelled. An exception of the worker becomes part of the result.
+     *
+     * @param ticket null if the turn waits for no connection pool
+     */
+    boolean run(@Nullable PoolTicket ticket) {
+        poolTicket = ticket;
+        startNanos = nanoTime.getAsLong();
+        if (!control.begin(token(), withdrawn, clock.millis())) {
+            return false;
+        }
+        CurrentTurn.enter(this);
+        if (kind.isUnknownJob(name())) {
+            callWorker(null); // only postpones the turn, which is not worth a trace
+        } else {
+            kind.observer().observe(this); // wraps callWorker in a trace and a logging context
+        }
+        return true;
+    }
+
+    /** Calls the worker and sets the result. Returns why the attempt failed; null if it did not. */
+    @Nullable
+    CauseChain callWorker(@Nullable String ownTraceId) {
+        wasAttempted = true;
+        traceId = ownTraceId;
+        try {
+            Ending early = task.prepare(clock.millis());
+            if (early != null) {
+                end(early, null, null);
+            } else {
+                Decoded<S> before = kind.codec().read(entry.state());
+                addArgument(
+                        before.state(), () -> kind.codec().read(entry.state()).state());
+                succeed(before, task.call(before.state(), this));
+            }
+        } catch (Throwable failure) {
+            fail(CauseChain.of(failure));
+        }
+        return failedWith;
+    }
+
+    private void succeed(Decoded<S> before, @Nullable S after) {
+        Instant now = clock.instant();
+        byte[] state;
+        Ending ending;
+        if (requests.finishes) {
+            state = after == null ? null : lastState(after, before);
+            ending = new Ending(Outcome.FINISHED, entry, Roster.NEVER, "");
+        } else if (after == null) {
+            throw new IllegalStateException(
+                    (isMessage() ? "receive" : "The turn") + " returned null instead of the new state");
+        } else {
+            state = kind.write(after, before);
+            Deadline next = requests.delay != null
+                    ? kind.timing(after).afterDelay(requests.delay, now)
+                    : task.nextDeadline(after, now.toEpochMilli());
+            ending = new Ending(Outcome.COMPLETED, next, "");
+        }
+        end(ending, state, EffectsCollector.collect(kind, name(), task, requests, now.toEpochMilli()));
+    }
+
+    private void fail(CauseChain causes) {
+        failedWith = causes;
+        requests.close();
+        String text = Objects.requireNonNullElseGet(control.interruption(), causes::message);
+        Instant now = clock.instant();
+        Long retryAt = requests.retryDelay == null ? null : Timing.ceilMillis(now.plus(requests.retryDelay));
+        Ending ending =
+                task.afterFailure(new TurnTask.Failure(causes, text, control.isAborted(), retryAt), now.toEpochMilli());
+        end(causes.isOutOfMemory() ? new Ending(Outcome.OUT_OF_MEMORY, ending.next(), text) : ending, null, null);
+    }
+
+    private void end(Ending ending, byte @Nullable [] state, @Nullable TurnEffects effects) {
+        control.end();
+        CurrentTurn.exit();
+        nanos = nanoTime.getAsLong() - startNanos;
+        int millis = (int) Math.min(Integer.MAX_VALUE, nanos / 1_000_000);
+        long cause = failedWith == null ? 0 : FailureGroup.cause(failedWith.fingerprint(), ending.failure(), name());
+        result = new TurnResult(
+                worker.name(),
+                attempt.token(),
+                attempt.turnKey(),
+                state,
+                ending.next(),
+                ending.failure(),
+                ending.outcome(),
+                millis,
+                traceId,
+                cause,
+                effects);
+    }
+
+    /** Writes the state of a finished worker. Unless a caller waits for that state, only the console shows it, so a failure is no reason for a retry. */
+    private byte @Nullable [] lastState(S after, Decoded<S> before) {
+        try {
+            return kind.write(after, before);
+        } catch (IllegalArgumentException e) {
+            Message message = message();
+            if (message != null && message.caller() != null) {
+                throw e;
+            }
+            log.debug("{} ({}) finishes with the state before its last turn", name(), kind.name(), e);
+            return null;
+        }
+    }
+
+    @Override
+    public String name() {
+        return worker.name();
+    }
+
+    @Override
+    public String id() {
+        if (id == null) {
+            id = UUID.nameUUIDFromBytes(task.idSource().getBytes(StandardCharsets.UTF_8))
+                    .toString();
+        }
+        return id;
+    }
+
+    @Override
+    public Instant dueAt() {
+        return Instant.ofEpochMilli(task.dueAt());
+    }
+
+    @Override
+    public Duration failingFor() {
+        return task.failedAttempts() == 0
+                ? Duration.ZERO
+                : Duration.ofMillis(Math.max(1, clock.millis() - task.failingSince()));
+    }
+
+    @Override
+    public void next(Duration after) {
+        requests.delay = Objects.requireNonNull(after);
+    }
+
+    @Override
+    public void finish() {
+        requests.finishes = true;
+    }
+
+    @Override
+    public int attempt() {
+        return (int) Math.min(Integer.MAX_VALUE, task.failedAttempts() + 1L);
+    }
+
+    @Override
+    public void retryAfter(Duration delay) {
+        requests.retryDelay = delay.isNegative() ? Duration.ZERO : WorkerSettings.capped(delay);
+    }
+
+    /** Notes the next argument of the worker's method, and how to read that argument again. */
+    void addArgument(Object value, Supplier<?> reader) {
+        arguments.add(new TryArgument(value, reader));
+    }
+
+    /** Replaces the arguments that a failed try has had. Returns a task that undoes the try that begins now. */
+    Runnable beginTry(@Nullable Object[] given) {
+        for (int i = 0; i < arguments.size(); i++) {
+            given[i] = arguments.get(i).forTry(given[i]);
+        }
+        Runnable rollback = requests.savepoint();
+        return () -> {
+            rollback.run();
+            arguments.forEach(TryArgument::onFailedTry);
+        };
+    }
+
+    /** The wait for a connection pool does not count towards the timeout. */
+    void enforceTimeout() {
+        if (control.hasBegun()) {
+            control.enforceTimeout(
+                    kind, name(), TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startNanos) - poolWaitMillis());
+        }
+    }
+
+    /** Whether the attempt, which must have ended, took longer than its timeout. */
+    boolean isTimedOut() {
+        return TimeUnit.NANOSECONDS.toMillis(nanos) - poolWaitMillis()
+                > kind.settingsOf(name()).timeout().toMillis();
+    }
+
+    String timeoutSetting() {
+        return kind.timeoutSetting(name());
+    }
+
+    private long poolWaitMillis() {
+        PoolTicket ticket = poolTicket;
+        return ticket == null ? 0 : ticket.waitedMillis();
+    }
+
+    /** The milliseconds from the deadline until the attempt began, or until now if it has not begun. */
+    long lateness(long now) {
+        return (control.hasBegun() ? control.beganAt() : now) - task.dueSince();
+    }
+
+    /** How long the attempt took. */
+    long nanos() {
+        return nanos;
+    }
+
+    boolean wasAttempted() {
+        return wasAttempted;
+    }
+
+    boolean hasResult() {
+        return result != null;
+    }
+
+    /** The result of the attempt, which must have ended. */
+    TurnResult result() {
+        return Objects.requireNonNull(result);
+    }
+
+    /** Why the attempt has failed; null if it has not. */
+    @Nullable
+    CauseChain failedWith() {
+        return failedWith;
+    }
+
+    /** Whether the attempt, which must have ended, has failed or was postponed. A rejection and a {@link #retryAfter} are intended, so they do not count. */
+    boolean hasFailedUnexpectedly() {
+        if (failedWith == null) {
+            return result().isFailure() || result().outcome() == Outcome.POSTPONED;
+        }
+        boolean isIntended = requests.retryDelay != null || (isMessage() && Rejections.describe(failedWith) != null);
+        return !isIntended || control.isAborted();
+    }
+
+    boolean isMessage() {
+        return entry.isReceiving();
+    }
+
+    /** The message that this attempt handles; null for a scheduled turn. */
+    @Nullable
+    Message message() {
+        return attempt.message() == null ? null : attempt.message().message();
+    }
+
+    /** Whether the result must not wait for a batch, because a caller, a later message or the target of a follow-up may wait for it. */
+    boolean isUrgent() {
+        TurnEffects effects = result().effects();
+        return isMessage() || (effects != null && !effects.followUps().isEmpty());
+    }
+
+    /** The trace that has sent the message or, in the first turn, has enlisted the worker; null without one. */
+    @Nullable
+    String trace() {
+        return attempt.trace();
+    }
+
+    int rosterKey() {
+        return rosterKey;
+    }
+
+    long token() {
+        return attempt.token();
+    }
+
+    boolean isSuspect() {
+        return entry.isSuspect();
+    }
+}

@@ -1,0 +1,132 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.TurnResult.Outcome;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.schedule.At;
+import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Workers;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** An attempt of a worker's scheduled turn. */
+final class ScheduledTask<S> implements TurnTask<S> {
+    private static final long UNKNOWN_JOB_MILLIS = 2_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Workers.class);
+
+    private final WorkerKind<S> kind;
+    private final WorkerSnapshot worker;
+    private final WorkerEntry entry;
+    private final long attemptDueAt;
+    private Deadline deadline;
+
+    /** Null until the state is read. */
+    private @Nullable S before;
+
+    ScheduledTask(WorkerKind<S> kind, WorkerSnapshot worker) {
+        this.kind = kind;
+        this.worker = worker;
+        this.entry = WorkerEntry.of(worker);
+        this.attemptDueAt = Objects.requireNonNull(entry.attempt()).dueAt();
+        this.deadline = entry.deadline(attemptDueAt);
+    }
+
+    @Override
+    public String identity() {
+        String edit = entry.edit() == 0 ? "" : "#" + entry.edit();
+        return kind.name() + "/" + worker.name() + "/" + worker.enlistedAt() + "/" + worker.turns() + edit;
+    }
+
+    @Override
+    public long dueAt() {
+        return deadline.at();
+    }
+
+    @Override
+    public long dueSince() {
+        return entry.dueSince(attemptDueAt);
+    }
+
+    @Override
+    public int failedAttempts() {
+        return entry.failedAttempts();
+    }
+
+    @Override
+    public long failingSince() {
+        return Objects.requireNonNull(entry.failure()).since();
+    }
+
+    @Override
+    public @Nullable Ending prepare(long now) {
+        if (kind.isUnknownJob(worker.name())) {
+            return new Ending(
+                    Outcome.POSTPONED, entry, now + UNKNOWN_JOB_MILLIS, "This instance does not have the job");
+        }
+        // After a start, the turn usually comes before the review
+        if (ScheduleReview.isMissedRun(kind, entry, attemptDueAt)) {
+            Deadline next = kind.timing(kind.read(worker).state()).afterMissedRun(deadline, entry.lastDueAt(), now);
+            if (next.at() > deadline.at()) {
+                return new Ending(Outcome.POSTPONED, next, "The missed run belongs to a former schedule");
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public S call(S state, RunningTurn<S> turn) throws Exception {
+        before = state;
+        roundUpDeadline(state);
+        return kind.worker().get().turn(state, turn);
+    }
+
+    /** Corrects a stored deadline that was rounded down. {@link ScheduleReview} does the same, but only for workers that are not due yet. */
+    private void roundUpDeadline(S state) {
+        try {
+            if (At.mayBeTruncated(deadline) && kind.timing(state) instanceof At at) {
+                deadline = at.roundedUp(deadline);
+            }
+        } catch (RuntimeException e) {
+            log.debug("The schedule of {} ({}) failed; its turn may repair the state", worker.name(), kind.name(), e);
+        }
+    }
+
+    @Override
+    public Deadline nextDeadline(S after, long now) {
+        return kind.timing(after).afterTurn(deadline, now);
+    }
+
+    @Override
+    public Ending afterFailure(Failure failure, long now) {
+        Timing timing = timingBefore();
+        Integer maxAttempts = kind.settingsOf(worker.name()).maxAttempts();
+        if (maxAttempts == null || failedAttempts() < maxAttempts - 1 || failure.isAborted()) {
+            long retryAt = failure.retryAt() != null ? failure.retryAt() : retryAt(timing, now);
+            return new Ending(Outcome.FAILED, entry, retryAt, failure.text());
+        }
+        return kind.isRecurring() && timing != null
+                ? new Ending(Outcome.SKIPPED, timing.afterTurn(deadline, now), failure.text())
+                : new Ending(Outcome.GAVE_UP, deadline, failure.text());
+    }
+
+    /** The retry is due after the backoff, or at the next turn of the schedule if that comes first. */
+    private long retryAt(@Nullable Timing timing, long now) {
+        int counted = Math.max(1, failedAttempts() + 1 - entry.runs().earlyRetries());
+        long retryAt = now + RetryBackoff.jitteredMillis(kind.settingsOf(worker.name()), counted, worker);
+        return timing == null ? retryAt : Math.min(retryAt, timing.latestRetry(deadline, now));
+    }
+
+    /** Null if the state cannot be read, or has no schedule. */
+    private @Nullable Timing timingBefore() {
+        try {
+            return before == null ? null : kind.timing(before);
+        } catch (RuntimeException | Error e) {
+            log.debug("The schedule of {} ({}) failed, too", worker.name(), kind.name(), e);
+            return null;
+        }
+    }
+}

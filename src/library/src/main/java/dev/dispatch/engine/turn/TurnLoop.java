@@ -1,0 +1,424 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.turn.pool.PoolGate;
+import dev.dispatch.engine.turn.pool.PoolLimit;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.roster.Placement;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ErrorHandler;
+
+/**
+ * Drives the turns of one kind at this instance. A turn takes this path:
+ *
+ * <ol>
+ *   <li>{@link #sendDueExchanges} asks each roster with a due worker for turns.
+ *   <li>The roster marks the attempts as running, and answers when its backups agree. So a turn begins only when the backups have the last result.
+ *   <li>{@link #startTurns} passes each attempt to another thread, where {@link RunningTurn} calls the worker.
+ *   <li>{@link #collectResults} buffers the result. The next exchange carries it to the roster, which commits it.
+ * </ol>
+ *
+ * <p>A message takes the same path, but does not wait for {@link ExchangeRounds}.
+ *
+ * <p>One thread runs all {@linkplain #step steps}, and sleeps in between until a deadline or an event. Any thread may call the other methods that
+ * are not private. Durations use {@code Math.abs}, because the wall clock can step back.
+ */
+final class TurnLoop<S> {
+    private static final long RECHECK_MILLIS = 20;
+
+    /** No answer counts while the permit is pending, so a stopping instance repeats its deliveries only at this interval. */
+    private static final long PENDING_RETRY_MILLIS = 1_000;
+
+    /** The interval at which timeouts are enforced and metrics are updated. */
+    private static final long MONITOR_MILLIS = 1_000;
+
+    private final WorkerKind<S> kind;
+    private final KindRosterClient client;
+    private final @Nullable Committer committer;
+    private final @Nullable StoredKeys keys;
+    private final NewsHandler news;
+    private final InstantSource clock;
+    private final KindMetrics metrics;
+    private final ErrorHandler errors;
+    private final EventLoop events;
+    private final RosterLinks links;
+    private final ClusterTracker cluster;
+    private final TurnExecutor executor;
+    private final UnrecordedTurns unrecorded;
+    private final ExchangeRounds rounds = new ExchangeRounds();
+
+    private boolean hasBean;
+    private boolean isApplicationReady;
+    private boolean isStopping;
+    private boolean isDraining;
+    private boolean hasDrainTimedOut;
+    private boolean hasStepFailed;
+
+    /** Each attempt has a fencing token, by which its roster recognizes the result. */
+    private long nextToken;
+
+    private long activeAt;
+    private long monitoredAt;
+    private long exchangeFailedAt;
+
+    /** Whether an idle thread need not wake the loop, because the next step comes soon and no due turn waits for a thread. */
+    private volatile boolean stepsSoon;
+
+    private volatile boolean isIdle;
+    private volatile boolean haveTurnsEnded;
+
+    /**
+     * Starts nothing yet.
+     *
+     * @param committer null without a store
+     * @param pools a gate for each connection pool of the application
+     * @param rate null if the kind has none
+     * @param keys null without a store
+     */
+    TurnLoop(
+            WorkerKind<S> kind,
+            KindRosterClient client,
+            @Nullable Committer committer,
+            InstantSource clock,
+            Executor threads,
+            List<PoolGate> pools,
+            @Nullable RateLimit<RunningTurn<?>> rate,
+            KindMetrics metrics,
+            ErrorHandler errors,
+            @Nullable StoredKeys keys,
+            NewsListener listener) {
+        this.kind = kind;
+        this.client = client;
+        this.committer = committer;
+        this.keys = keys;
+        this.news = new NewsHandler(kind, client, committer, listener, errors);
+        this.clock = clock;
+        this.metrics = metrics;
+        this.errors = errors;
+        // Far from the tokens of other processes
+        this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
+        this.events = new EventLoop("workers-" + kind.name(), this::step, errors);
+        this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), clock, events, errors));
+        this.cluster = new ClusterTracker(client, links, this::interrupt);
+        PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
+        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, this::onIdleThread, events::wake);
+        this.unrecorded = new UnrecordedTurns(kind.name(), executor, client.nanoTime());
+    }
+
+    private void onIdleThread() {
+        if (!stepsSoon) {
+            events.wake();
+        }
+    }
+
+    /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */
+    long step() {
+        if (hasStepFailed) { // the error may have dropped an exchange, or turns on their way to a thread
+            links.invalidate();
+            links.forEach(RosterLink::resync);
+            cancelQueued();
+        }
+        hasStepFailed = true;
+        stepsSoon = false;
+        events.runTasks();
+        long now = clock.millis();
+        collectResults(now);
+        long pause = Math.min(unrecorded.release(), executor.startQueued(links, now));
+        boolean mayFetch = cluster.checkGate() && !hasExchangeJustFailed(now);
+        pause = Math.min(pause, mayFetch ? stepWhileOpen(now) : stepWhileClosed(now));
+        hasStepFailed = false;
+        return Math.max(1, pause);
+    }
+
+    private long stepWhileOpen(long now) {
+        cluster.checkMembers();
+        cluster.checkClock(now);
+        links.refresh(nextToken, now);
+        monitor(now);
+        long pause = sendDueExchanges(now);
+        isIdle = links.isEmpty();
+        haveTurnsEnded = isDraining && links.areIdle();
+        if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
+            pause = Math.min(pause, MONITOR_MILLIS - Math.abs(now - monitoredAt));
+        }
+        return Math.min(pause, links.millisUntilRefresh(now));
+    }
+
+    /**
+     * Results normally wait until the gate opens. But an instance that stops may never get its permit back, and its rosters can outlive it. So it
+     * delivers its results without asking for turns. That is as safe as an exchange that the network has delayed: the roster checks the tokens.
+     */
+    private long stepWhileClosed(long now) {
+        links.refreshLocally();
+        monitor(now);
+        boolean canDeliver = client.gate().hasEnoughInstances();
+        if (isDraining && !cluster.permit().isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
+            links.forEach(link -> {
+                if (link.mustDeliver(now)) {
+                    send(link, null, now);
+                }
+            });
+        }
+        haveTurnsEnded |=
+                isDraining && cluster.permit().isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
+        return RECHECK_MILLIS;
+    }
+
+    private boolean hasExchangeJustFailed(long now) {
+        boolean isPending = cluster.permit().state() == Permit.State.PENDING;
+        return Math.abs(now - exchangeFailedAt) < (isPending ? PENDING_RETRY_MILLIS : RECHECK_MILLIS);
+    }
+
+    /** Returns the milliseconds until the next exchange is due. */
+    private long sendDueExchanges(long now) {
+        long dueBy = isDraining ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
+        boolean takesTurns = hasBean && !isDraining && !cluster.isSuspended();
+        int capacity = takesTurns ? executor.capacity(links) : 0;
+        int maxBatch = executor.maxBatch(links.countDue(dueBy));
+        boolean hasBacklog = false;
+        boolean hasTurns = false;
+        for (RosterLink link : links.byDeadline()) {
+            if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity >= executor.minBatch())) {
+                send(link, requestTurns(link, Math.min(capacity, maxBatch)), now);
+                capacity -= link.requestedTurns();
+            }
+            hasBacklog |= link.canFetch(dueBy);
+            hasTurns |= link.turnCount() > 0;
+            activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
+        }
+
+        // While turns run, the next round will probably have results to deliver
+        long nextRound = isDraining ? now : rounds.nextRoundAt();
+        boolean awaitsRound = hasTurns && nextRound > now;
+        long next = awaitsRound ? nextRound : Math.max(links.nextExchangeAfter(dueBy), nextRound);
+        long pause = Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
+        stepsSoon = !hasBacklog && (pause <= RECHECK_MILLIS || awaitsRound);
+        return pause;
+    }
+
+    private Exchange.Request requestTurns(RosterLink link, int capacity) {
+        int limit = Math.min(capacity, link.forecast.turnsToRequest());
+        // Workers that are suspected of crashing instances run one at a time, so that the next crash shows the culprit
+        boolean takesSuspect = link.forecast.hasSuspect() && !links.runsSuspect();
+        boolean isStoreReachable = committer != null && committer.outage() == null;
+        return new Exchange.Request(
+                cluster.processes(),
+                cluster.mayBeOutnumbered(),
+                limit,
+                takesSuspect,
+                kind.settings().awaitStore(),
+                isStoreReachable,
+                !isApplicationReady);
+    }
+
+    /** Sends the buffered results to a roster, with a request for turns unless that is null. */
+    private void send(RosterLink link, Exchange.@Nullable Request request, long now) {
+        Instances instances = client.instances();
+        Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
+        Exchange exchange = link.beginExchange(
+                here, instances, request, nextToken, cluster.permit().since(), hasDrainTimedOut);
+        nextToken += (request == null ? 0 : request.limit()) + 1;
+        client.rosters()
+                .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
+                .whenCompleteAsync(
+                        (answer, failure) -> events.execute(() -> onAnswer(link, exchange, answer, failure)),
+                        Runnable::run);
+    }
+
+    private void onAnswer(RosterLink link, Exchange exchange, Exchange.Answer answer, @Nullable Throwable failure) {
+        if (failure == null) {
+            news.handle(link.key, answer.news()); // also of an answer that is dropped, since no other repeats them
+        }
+        if (!link.isInFlight(exchange)) {
+            return; // a newer exchange has replaced it
+        }
+        Permit permit = client.gate().permit();
+        boolean isLastDelivery = isDraining && permit.isDenied();
+        if (!permit.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
+            retryExchangeLater(link); // an instance was lost, so a backup that lacks this exchange may take over
+        } else if (failure != null) {
+            retryExchangeLater(link);
+            errors.handleError(failure);
+        } else {
+            startTurns(link, answer);
+        }
+    }
+
+    private void retryExchangeLater(RosterLink link) {
+        link.resync();
+        exchangeFailedAt = clock.millis();
+    }
+
+    private void startTurns(RosterLink link, Exchange.Answer answer) {
+        List<RunningTurn<S>> turns = new ArrayList<>();
+        if (!isDraining && link.isOwn()) {
+            answer.due()
+                    .forEach(worker -> turns.add(new RunningTurn<>(
+                            kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
+        }
+        link.completeExchange(answer, turns, clock.millis());
+        if (answer.recordedAt() != 0 && committer != null) {
+            unrecorded.hold(turns, link.key, answer.recordedAt(), committer);
+        } else {
+            executor.submit(turns);
+        }
+        if (!answer.isAtHome()) {
+            links.invalidate();
+        }
+        if (answer.awaitsSave() && kind.settings().awaitStore() && committer != null) {
+            committer.requestSave(kind.name(), link.key);
+        }
+    }
+
+    private void collectResults(long now) {
+        for (RunningTurn<?> turn = executor.pollEnded(now); turn != null; turn = executor.pollEnded(now)) {
+            turn.control.abandon(); // matters only if an error keeps the link from taking the result
+            RosterLink link = links.of(turn);
+            boolean hasFailed = turn.hasFailedUnexpectedly();
+            if (hasFailed && isStopping && !isDraining) {
+                link.giveBackAfterMove(turn);
+            } else if (!isDraining) {
+                link.addResult(turn, rounds.earliestDeadline(now), rounds.piggybackMillis());
+            } else if (hasFailed) {
+                link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
+            } else {
+                link.addResult(turn, now, 0);
+            }
+            metrics.count(turn, now);
+            if (!turn.isMessage()) {
+                rounds.recordTurn(turn.result().next().at(), now);
+            }
+            activeAt = now;
+        }
+    }
+
+    /** The roster keeps the watcher until the next exchange. So the watcher must not refer to the exchange, which holds all results. */
+    private Exchange.Watcher watcher(RosterLink link, long tokenOfExchange) {
+        return new Exchange.Watcher() {
+            @Override
+            public void dueAt(long time) {
+                events.execute(() ->
+                        link.onAnnouncement(tokenOfExchange, Math.max(time, rounds.earliestDeadline(clock.millis()))));
+            }
+
+            @Override
+            public void needsExchange() {
+                events.execute(() -> link.onExchangeNeeded(tokenOfExchange, rounds.lastRoundAt(), clock.millis()));
+            }
+
+            @Override
+            public void withdrawn(long token) {
+                link.attempts.withdrawn.add(token); // at once, because a call of pause may return before the next step
+                events.execute(link::cancelWithdrawn);
+            }
+
+            @Override
+            public void replaced() {
+                noticeChange();
+            }
+        };
+    }
+
+    private void monitor(long now) {
+        if (Math.abs(now - monitoredAt) >= MONITOR_MILLIS) {
+            monitoredAt = now;
+            links.forEach(link -> link.enforceTimeouts(now));
+            metrics.report(executor.busyThreads(), links.sampleLongestWait(now), describeBottleneck(), now);
+        }
+    }
+
+    /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */
+    private @Nullable String describeBottleneck() {
+        if (!isApplicationReady || isDraining || cluster.permit().isDenied()) {
+            return null;
+        }
+        return client.gate().hasEnoughInstances()
+                ? executor.describeBottleneck()
+                : client.gate().shortage();
+    }
+
+    private void cancelQueued() {
+        links.forEach(RosterLink::cancelQueued);
+        executor.dropCancelled();
+    }
+
+    private void interrupt(String reason) {
+        cancelQueued();
+        links.forEach(link -> link.interrupt(reason));
+    }
+
+    /** Wakes the loop, because the members, the gate or the owners of rosters may have changed. */
+    void noticeChange() {
+        links.invalidate();
+        events.wake();
+    }
+
+    /** Replaces {@link #start}; see {@link EventLoop#simulate}. */
+    void simulate(Runnable stepSoon) {
+        events.simulate(stepSoon);
+    }
+
+    // The life cycle, in its order. TurnLoopLifecycle documents these methods
+
+    void start() {
+        events.start();
+    }
+
+    void answerCallsOnly() {
+        events.execute(() -> {
+            hasBean = true;
+            isApplicationReady = false;
+            isStopping = false;
+            isDraining = false;
+            haveTurnsEnded = false;
+        });
+    }
+
+    void takeTurns() {
+        events.execute(() -> {
+            hasBean = true;
+            isApplicationReady = true;
+            links.forEach(RosterLink::resync);
+        });
+    }
+
+    void beginStop() {
+        events.execute(() -> isStopping = true);
+    }
+
+    void endTurns() {
+        events.execute(() -> {
+            isDraining = true;
+            links.forEach(RosterLink::flush);
+            cancelQueued();
+        });
+    }
+
+    void interruptTurns() {
+        events.execute(() -> {
+            hasDrainTimedOut = true; // the rosters learn it, so a turn that ignores its interrupt counts as no crash
+            interrupt("Interrupted, as its instance stopped");
+        });
+    }
+
+    boolean haveTurnsEnded() {
+        return haveTurnsEnded;
+    }
+
+    boolean isIdle() {
+        return isIdle;
+    }
+
+    void stop() {
+        events.stop();
+    }
+}

@@ -1,0 +1,143 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.turn.pool.PoolLimit;
+import dev.dispatch.engine.turn.pool.PoolTicket;
+import java.util.Collection;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The threads that take the turns of one kind, and their queue. Short turns share a few threads, because waking a thread costs more
+ * than such a turn. While turns are queued, the number of threads grows up to the limit of the kind. Only the thread of the {@link
+ * TurnLoop} calls it.
+ */
+final class TurnThreads {
+    /** Threads are added if turns would stay in the queue for longer than this. */
+    private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** The queue may hold this much work while all threads are busy, so that each exchange can carry more turns. */
+    private static final double QUEUE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final int MAX_QUEUED = 2_000;
+    private static final int AVERAGED_TURNS = 64;
+
+    /** With each turn, the average covers this many more turns, up to {@link #AVERAGED_TURNS}. */
+    private static final double WINDOW_GROWTH = 0.1;
+
+    private final Queue<RunningTurn<?>> queued = new LinkedBlockingQueue<>(); // knows its size
+    private final Queue<RunningTurn<?>> ended = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger busy = new AtomicInteger();
+
+    /** How many of the busy threads have not taken their first turn yet. */
+    private final AtomicInteger starting = new AtomicInteger();
+
+    private final ThreadCleaner cleaner = new ThreadCleaner();
+    private final int limit;
+    private final Executor threads;
+    private final PoolLimit pools;
+    private final Runnable onIdle;
+    private final Runnable onUrgentResult;
+    private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Begins small, so the first guess and the slow first turns soon stop counting. Otherwise a new instance would fetch tiny batches for seconds. */
+    private double averagedTurns = 2;
+
+    private long endedAt;
+
+    /** {@code onIdle} is called when a thread has no more turns, and {@code onUrgentResult} after each {@linkplain RunningTurn#isUrgent urgent} result. */
+    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable onIdle, Runnable onUrgentResult) {
+        this.pools = pools;
+        this.limit = limit;
+        this.threads = threads;
+        this.onIdle = onIdle;
+        this.onUrgentResult = onUrgentResult;
+    }
+
+    void add(Collection<? extends RunningTurn<?>> turns) {
+        queued.addAll(turns);
+        if (busy.get() == 0 && !turns.isEmpty()) {
+            start(1);
+        }
+    }
+
+    /** The next turn that has its result; null if there is none. */
+    @Nullable
+    RunningTurn<?> pollEnded(long now) {
+        RunningTurn<?> turn = ended.poll();
+        if (turn != null) {
+            endedAt = now;
+            nanosPerTurn += (turn.nanos() - nanosPerTurn) / averagedTurns;
+            averagedTurns = Math.min(AVERAGED_TURNS, averagedTurns + WINDOW_GROWTH);
+        }
+        return turn;
+    }
+
+    /**
+     * Gives each long turn a thread, and doubles the number of threads if short turns would wait for long. Returns whether turns still wait
+     * for threads that can be added.
+     */
+    boolean grow(long now) {
+        int count = queued.size() - starting.get();
+        if (nanosPerTurn > MAX_WAIT_NANOS) {
+            start(count);
+        } else if (count * nanosPerTurn > MAX_WAIT_NANOS
+                || TimeUnit.MILLISECONDS.toNanos(Math.abs(now - endedAt)) > MAX_WAIT_NANOS) {
+            start(Math.min(Math.max(1, busy.get()), count));
+        }
+        return busy.get() < limit && queued.size() > starting.get();
+    }
+
+    /** How many turns may wait for a thread. */
+    int queueCapacity() {
+        return (int) Math.min(MAX_QUEUED, QUEUE_NANOS / nanosPerTurn);
+    }
+
+    boolean hasQueued() {
+        return !queued.isEmpty();
+    }
+
+    int busy() {
+        return busy.get();
+    }
+
+    private void start(int count) {
+        for (int i = 0; i < count && busy.get() < limit; i++) {
+            threads.execute(this::runQueued);
+            busy.incrementAndGet(); // only now: the system may refuse another thread
+            starting.incrementAndGet();
+        }
+    }
+
+    private boolean run(RunningTurn<?> turn) {
+        try (PoolTicket ticket = pools.openTicket()) {
+            return turn.run(ticket);
+        }
+    }
+
+    private void runQueued() {
+        starting.decrementAndGet();
+        RunningTurn<?> turn = null;
+        try {
+            for (turn = queued.poll(); turn != null; turn = queued.poll()) {
+                cleaner.clear();
+                if (run(turn)) {
+                    ended.add(turn);
+                    if (turn.isUrgent()) {
+                        onUrgentResult.run();
+                    }
+                }
+            }
+        } finally {
+            if (turn != null) {
+                turn.control.abandon();
+            }
+            busy.decrementAndGet();
+            onIdle.run();
+        }
+    }
+}

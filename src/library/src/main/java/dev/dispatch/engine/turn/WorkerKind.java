@@ -1,0 +1,208 @@
+package dev.dispatch.engine.turn;
+
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.schedule.Timing;
+import dev.dispatch.engine.model.state.MessageCodec;
+import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import dev.dispatch.engine.turn.observation.TracePropagator;
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.UnreadableStateException;
+import dev.dispatch.worker.Worker;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One kind of workers, as this instance knows it.
+ *
+ * @param worker supplies the bean lazily, because the bean may inject {@link Workers} itself
+ * @param messages null unless the bean is a {@link Receiver}
+ * @param jobs null unless the workers are recurring jobs
+ */
+public record WorkerKind<S>(
+        String name,
+        Supplier<Worker<S>> worker,
+        StateCodec<S> codec,
+        WorkerSettings settings,
+        TurnObserver observer,
+        @Nullable MessageCodec messages,
+        @Nullable Jobs jobs) {
+    private static final int MAX_KEY_LENGTH = 200;
+    private static final VarHandle TIMING = timingOfSchedule();
+
+    /** The settings of the jobs that this instance knows, by name, and the time of its start in epoch milliseconds. */
+    record Jobs(Map<String, WorkerSettings> settings, long startedAt) {}
+
+    /** Creates a kind without messages. */
+    public WorkerKind(
+            String name,
+            Supplier<Worker<S>> worker,
+            StateCodec<S> codec,
+            WorkerSettings settings,
+            TurnObserver observer) {
+        this(name, worker, codec, settings, observer, null, null);
+    }
+
+    /** Creates a kind without observations and traces. */
+    public WorkerKind(String name, Supplier<Worker<S>> worker, StateCodec<S> codec, WorkerSettings settings) {
+        this(
+                name,
+                worker,
+                codec,
+                settings,
+                new TurnObserver(name, () -> ObservationRegistry.NOOP, TracePropagator.NONE));
+    }
+
+    public WorkerKind<S> withMessages(@Nullable MessageCodec received) {
+        return new WorkerKind<>(name, worker, codec, settings, observer, received, jobs);
+    }
+
+    public WorkerKind<S> asRecurring(Map<String, WorkerSettings> knownJobs, long startedAt) {
+        return new WorkerKind<>(
+                name, worker, codec, settings, observer, messages, new Jobs(Map.copyOf(knownJobs), startedAt));
+    }
+
+    /** Whether the workers are recurring jobs. A job that has used up its attempts skips its turn, while another worker is paused. */
+    public boolean isRecurring() {
+        return jobs != null;
+    }
+
+    public Set<String> jobNames() {
+        return jobs == null ? Set.of() : jobs.settings().keySet();
+    }
+
+    /** Whether a worker is a job that only another version of the application has. */
+    boolean isUnknownJob(String workerName) {
+        return jobs != null && !jobs.settings().containsKey(workerName);
+    }
+
+    /** Returns the settings for the timeout and the retries of a worker. */
+    public WorkerSettings settingsOf(String workerName) {
+        return jobs == null ? settings : jobs.settings().getOrDefault(workerName, settings);
+    }
+
+    /** Names the setting that limits the attempts of a worker, for the log. */
+    String timeoutSetting(String workerName) {
+        return (isRecurring() ? "dispatch.recurring." + workerName : "dispatch.workers." + name) + ".timeout";
+    }
+
+    public boolean receives() {
+        return messages != null;
+    }
+
+    @SuppressWarnings("unchecked") // the codec reads only the types that the bean has declared
+    Receiver<S, WorkerMessage<S>> receiver() {
+        return (Receiver<S, WorkerMessage<S>>) worker.get();
+    }
+
+    /**
+     * Encodes a message, with a new id and the trace of the calling thread.
+     *
+     * @throws IllegalArgumentException if the name or the key is invalid, if this kind does not receive the message, or if the message is inexact or too large
+     */
+    public Message newMessage(String workerName, WorkerMessage<S> message, long now, Message.@Nullable Caller caller) {
+        Objects.requireNonNull(message, "The message is null");
+        if (messages == null) {
+            throw new IllegalArgumentException(
+                    "The kind receives no messages, because its bean does not implement Receiver");
+        }
+        return new Message(
+                UUID.randomUUID(),
+                new WorkerName(workerName).value(),
+                messages.typeOf(message),
+                requireAllowedSize("message", messages.write(message)),
+                requireValidKey(message.idempotencyKey()),
+                now,
+                trace(),
+                caller);
+    }
+
+    private static @Nullable String requireValidKey(@Nullable String key) {
+        if (key == null) {
+            return null;
+        }
+        if (key.isEmpty() || key.length() > MAX_KEY_LENGTH) {
+            throw new IllegalArgumentException("An idempotency key has 1 to %d characters, but this one has %d"
+                    .formatted(MAX_KEY_LENGTH, key.length()));
+        }
+        // A database would refuse or replace these characters
+        if (key.codePoints().anyMatch(point -> point == 0 || Character.getType(point) == Character.SURROGATE)) {
+            throw new IllegalArgumentException("An idempotency key must not contain U+0000 or an unpaired surrogate");
+        }
+        return key;
+    }
+
+    /** Returns the worker that a message creates for an unknown name; null if it creates none. Throws what the codec or the application throws. */
+    public @Nullable NewWorker initialWorker(String workerName, long now) {
+        S state = receives() ? receiver().initial(workerName) : null;
+        return state == null
+                ? null
+                : new NewWorker(workerName, write(state), timing(state).afterEnlistment(now, 0));
+    }
+
+    /** The trace context of the calling thread, in which a new worker's first turn continues; null without a trace. */
+    public @Nullable String trace() {
+        return observer.traces().current();
+    }
+
+    private static VarHandle timingOfSchedule() {
+        try {
+            return MethodHandles.privateLookupIn(Schedule.class, MethodHandles.lookup())
+                    .findVarHandle(Schedule.class, "timing", Timing.class);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Schedule has no timing", e);
+        }
+    }
+
+    public Timing timing(S state) {
+        Schedule schedule = Objects.requireNonNull(worker.get().schedule(state), "The schedule is null");
+        return (Timing) TIMING.get(schedule);
+    }
+
+    /** The schedule of a worker in words. Throws what the codec or the application throws. */
+    public String describeSchedule(WorkerSnapshot living) {
+        return timing(codec.read(WorkerEntry.of(living).state()).state()).describe();
+    }
+
+    /** Throws an {@link UnreadableStateException} if the state does not fit its type. */
+    public Decoded<S> read(WorkerSnapshot worker) {
+        try {
+            return codec.read(WorkerEntry.of(worker).state());
+        } catch (IllegalStateException e) {
+            throw new UnreadableStateException(name, worker.name(), e);
+        }
+    }
+
+    /** Writes a state. Throws an {@link IllegalArgumentException} if it exceeds {@code max-state}. */
+    public byte[] write(S state, Decoded<S> before) {
+        return requireAllowedSize("state", codec.write(state, before));
+    }
+
+    public byte[] write(S state) {
+        return requireAllowedSize("state", codec.write(state));
+    }
+
+    private byte[] requireAllowedSize(String noun, byte[] json) {
+        if (json.length > settings.maxState().toBytes()) {
+            throw new IllegalArgumentException(
+                    "A %s of %,d bytes is too large; dispatch.workers.%s.max-state allows %,d"
+                            .formatted(
+                                    noun, json.length, name, settings.maxState().toBytes()));
+        }
+        return json;
+    }
+}

@@ -1,0 +1,95 @@
+package dev.dispatch.engine.turn.recurring;
+
+import dev.dispatch.grid.roster.WorkerName;
+import dev.dispatch.grid.settings.StartRefusedException;
+import dev.dispatch.worker.Recurring;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.env.Environment;
+import org.springframework.util.StringUtils;
+
+/** A method with {@link Recurring}, and the name and the declared type of its bean. */
+public record RecurringMethod(String bean, Class<?> type, Method method, Recurring annotation) {
+    private static final Logger log = LoggerFactory.getLogger(RecurringMethod.class);
+
+    /** Finds the methods in the declared types of all beans. Creates no bean, and checks nothing. */
+    public static List<RecurringMethod> findAll(ListableBeanFactory beans) {
+        List<RecurringMethod> found = new ArrayList<>();
+        for (String bean : beans.getBeanNamesForType(Object.class, true, false)) {
+            boolean isScopedProxy = beans.containsBeanDefinition(ScopedProxyUtils.getTargetBeanName(bean));
+            Class<?> type = isScopedProxy ? null : beans.getType(bean, false);
+            if (type != null) {
+                scan(type)
+                        .forEach(
+                                (method, annotation) -> found.add(new RecurringMethod(bean, type, method, annotation)));
+            }
+        }
+        found.sort(Comparator.comparing(RecurringMethod::toString));
+        return found;
+    }
+
+    public static List<Recurring> annotationsOf(Class<?> type) {
+        return List.copyOf(scan(type).values());
+    }
+
+    private static Map<Method, Recurring> scan(Class<?> type) {
+        if (type.getName().startsWith("java.") || isSpringClass(type)) {
+            return Map.of();
+        }
+        try {
+            return MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<Recurring>)
+                    method -> AnnotatedElementUtils.findMergedAnnotation(method, Recurring.class));
+        } catch (IllegalStateException | LinkageError e) {
+            log.debug("Cannot search {} for @Recurring, because a class that it uses is missing", type.getName(), e);
+            return Map.of();
+        }
+    }
+
+    /** Most beans are Spring's own, so skipping them shortens the start. Spring's sample applications share its package. */
+    private static boolean isSpringClass(Class<?> type) {
+        return type.getName().startsWith("org.springframework.")
+                && !type.getName().startsWith("org.springframework.samples.");
+    }
+
+    /** The name of the job. Refuses the start if that name is invalid. */
+    public String name(Environment settings) {
+        String given = resolve(settings, annotation.name());
+        try {
+            return new WorkerName(given.isEmpty() ? defaultName() : given).value();
+        } catch (IllegalArgumentException e) {
+            throw refusal(e.getMessage() + "; set another name");
+        }
+    }
+
+    /** An imported bean has the full name of its class. The job has the name that it would have after a component scan. */
+    private String defaultName() {
+        String simple = bean.substring(Math.max(bean.lastIndexOf('.'), bean.lastIndexOf('$')) + 1);
+        return StringUtils.uncapitalizeAsProperty(simple) + "." + method.getName();
+    }
+
+    String resolve(Environment settings, String value) {
+        try {
+            return settings.resolveRequiredPlaceholders(value).strip();
+        } catch (IllegalArgumentException e) {
+            throw refusal(String.valueOf(e.getMessage()));
+        }
+    }
+
+    StartRefusedException refusal(String reason) {
+        return new StartRefusedException("@Recurring on " + this + ": " + reason);
+    }
+
+    @Override
+    public String toString() {
+        return "%s() of the bean '%s'".formatted(method.getName(), bean);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.dispatch.worker;
+
+import dev.dispatch.engine.model.schedule.At;
+import dev.dispatch.engine.model.schedule.Cron;
+import dev.dispatch.engine.model.schedule.Every;
+import dev.dispatch.engine.model.schedule.Never;
+import dev.dispatch.engine.model.schedule.Once;
+import dev.dispatch.engine.model.schedule.Timing;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+
+/**
+ * Says when turns are due. If several turns are missed, one late turn replaces them.
+ *
+ * <p>An update that leaves the schedule as it is keeps the deadline, except with {@link #once}. If a deploy changes the schedule of a state,
+ * the new one applies within seconds; a turn that is due or {@linkplain Turn#next chosen} comes first.
+ */
+public final class Schedule {
+    private static final Schedule ONCE = new Schedule(new Once());
+    private static final Schedule NEVER = new Schedule(new Never());
+
+    /** The engine reads it by reflection, so that it stays out of the API. */
+    @SuppressWarnings("UnusedVariable")
+    private final Timing timing;
+
+    private Schedule(Timing timing) {
+        this.timing = timing;
+    }
+
+    /** One turn immediately after the worker is enlisted or updated. */
+    public static Schedule once() {
+        return ONCE;
+    }
+
+    /** No turn until somebody runs the worker, or gives it a state with another schedule. */
+    public static Schedule never() {
+        return NEVER;
+    }
+
+    /**
+     * One turn at this time, or immediately if it is in the past. After a turn, only a later time counts; an update can set any other. A deploy
+     * that changes the time can bring a waiting turn forward, but never postpones or repeats it.
+     */
+    public static Schedule at(Instant time) {
+        return new Schedule(At.of(time));
+    }
+
+    /**
+     * The first turn at once, and then one in each interval. The second turn can come up to half a second early.
+     *
+     * @throws IllegalArgumentException if the interval is shorter than 1 ms
+     */
+    public static Schedule every(Duration interval) {
+        return new Schedule(Every.of(interval));
+    }
+
+    /**
+     * Turns at the times of a cron expression of Spring, such as {@code 0 30 2 * * *} for half past two. An expression that matches no date is
+     * logged.
+     *
+     * <p>If the clocks skip a time, its turn is delayed by the length of the gap. If they repeat an hour, a daily time has one turn, and a
+     * frequent schedule goes on through both hours. It is frequent with three or more times in that hour and the two around it.
+     *
+     * @throws IllegalArgumentException if the expression is malformed
+     */
+    public static Schedule cron(String expression, ZoneId zone) {
+        return new Schedule(Cron.of(expression, zone));
+    }
+}

@@ -1,0 +1,89 @@
+package dev.dispatch.worker;
+
+import dev.dispatch.engine.call.KindWorkers;
+import dev.dispatch.engine.call.testkit.ManualClock;
+import dev.dispatch.engine.call.testkit.ManualRoster;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Runs workers in a unit test, without network and threads. Time stands still until the test lets it pass:
+ *
+ * <pre>{@code
+ * TestWorkers<Trial> trials = new TestWorkers<>(new TrialWorker(mails), Trial.class, Instant.parse("2027-01-01T00:00:00Z"));
+ * trials.enlist("Ada", new Trial("ada@example.org"));
+ * trials.pass(Duration.ofDays(30));
+ * }</pre>
+ *
+ * <p>Workers should read the time from {@link Turn#dueAt}. A turn that fails is retried as in production, but without jitter; {@link Status#lastFailure} says
+ * why. {@link AutoConfigureTestWorkers} provides this class in a Spring test.
+ *
+ * <p>A message waits until the next {@link #pass}, for which {@code Duration.ZERO} is enough. {@code call} does that by itself, so it also runs
+ * whatever else is due. It throws at once where it would have to wait.
+ */
+public final class TestWorkers<S> extends KindWorkers<S> {
+    private final ManualRoster<S> roster;
+
+    /** With Jackson's default mapper, and the modules on the class path. */
+    public TestWorkers(Worker<S> worker, Class<S> state, Instant start) {
+        this(worker, state, start, defaultMapper());
+    }
+
+    /** With the mapper of the application, for states that need its settings or serializers. */
+    public TestWorkers(Worker<S> worker, Class<S> state, Instant start, JsonMapper mapper) {
+        this(ManualRoster.of(worker, state, new ManualClock(start), mapper));
+    }
+
+    /** Shares the clock of another kind. Then {@link #pass} runs the workers of both, and {@link #afterTurn} works between them. */
+    public TestWorkers(Worker<S> worker, Class<S> state, TestWorkers<?> other) {
+        this(worker, state, other, defaultMapper());
+    }
+
+    /** Shares the clock of another kind, and uses the mapper of the application. */
+    public TestWorkers(Worker<S> worker, Class<S> state, TestWorkers<?> other, JsonMapper mapper) {
+        this(ManualRoster.of(worker, state, other.roster.clock(), mapper));
+    }
+
+    /** Also for {@link AutoConfigureTestWorkers}, by reflection. */
+    private TestWorkers(ManualRoster<S> roster) {
+        super(roster.kind(), roster, roster, roster.clock()::now);
+        this.roster = roster;
+    }
+
+    private static JsonMapper defaultMapper() {
+        return JsonMapper.builder().findAndAddModules().build();
+    }
+
+    @Override
+    public OnCommit<S> afterTurn(Turn turn) {
+        roster.clock().requireOwnTurn();
+        return super.afterTurn(turn);
+    }
+
+    /** The dead letters of this kind, the oldest first. */
+    public List<DeadLetterEvent> deadLetters() {
+        return roster.deadLetters();
+    }
+
+    /** A clock in UTC that always shows {@link #now}, for the code under test. */
+    public Clock clock() {
+        return roster.clock().asClock();
+    }
+
+    /** The present time of the test. */
+    public Instant now() {
+        return roster.clock().now();
+    }
+
+    /**
+     * Advances the clock, and runs each due turn and message at its deadline. The time is rounded up to a millisecond, as deadlines are.
+     *
+     * @throws AssertionError if an assertion fails in a turn; the clock then stays at the time of that turn
+     */
+    public void pass(Duration time) {
+        roster.clock().pass(time);
+    }
+}

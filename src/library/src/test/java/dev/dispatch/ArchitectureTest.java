@@ -1,0 +1,106 @@
+package dev.dispatch;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.lang.ArchRule;
+import dev.dispatch.testing.ArchitectureRules;
+import dev.dispatch.worker.AutoConfigureTestWorkers;
+import dev.dispatch.worker.TestWorkers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The order of the packages, and which libraries each may use. */
+@AnalyzeClasses(
+        packages = "dev.dispatch",
+        importOptions = {DoNotIncludeTests.class, ArchitectureRules.Written.class})
+class ArchitectureTest {
+
+    /** Our packages from the bottom up; each may depend on those above its line, except as {@link #HIDDEN} says. */
+    private static final List<String> BOTTOM_UP = List.of(
+            "grid.roster",
+            "engine.model.mailbox",
+            "engine.model.history",
+            "engine.model",
+            "engine.model.schedule",
+            "registry",
+            "worker",
+            "grid.settings",
+            "grid.member",
+            "grid.member.transport",
+            "grid.cluster",
+            "grid.registry",
+            "grid.sql",
+            "grid.store",
+            "engine.model.state",
+            "engine.cluster.protocol",
+            "engine.cluster",
+            "engine.store.save",
+            "engine.store.outbox",
+            "engine.store",
+            "engine.store.membership",
+            "engine.turn.pool",
+            "engine.turn.observation",
+            "engine.turn",
+            "engine.turn.recurring",
+            "engine.call",
+            "engine.call.testkit",
+            "engine.console",
+            "engine.boot");
+
+    /** What packages further up may not depend on, with the only packages that may. */
+    private static final Map<String, Set<String>> HIDDEN = Map.of(
+            "engine.model.state",
+                    Set.of("engine.turn", "engine.turn.recurring", "engine.call", "engine.call.testkit", "engine.boot"),
+            "engine.turn",
+                    Set.of(
+                            "engine.turn.recurring",
+                            "engine.call",
+                            "engine.call.testkit",
+                            "engine.console",
+                            "engine.boot"),
+            "engine.console", Set.of("engine.boot"),
+            "engine.boot", Set.of());
+
+    @ArchTest
+    static void gridAndLibraryKnowNoHero(JavaClasses unused) throws IOException {
+        Pattern words = Pattern.compile("(?i)hero|patrol|CITY_NAME");
+        try (Stream<Path> grid = Files.walk(Path.of("src/grid/src/main/java"));
+                Stream<Path> library = Files.walk(Path.of("src/library/src/main/java"))) {
+            assertThat(Stream.concat(grid, library)
+                            .filter(Files::isRegularFile)
+                            .filter(file ->
+                                    words.matcher(contentOf(file.toFile())).find()))
+                    .isEmpty();
+        }
+    }
+
+    @ArchTest
+    static final ArchRule workerHoldsOnlyWhatUsersTouch = classes()
+            .that()
+            .resideInAPackage("dev.dispatch.worker")
+            .and()
+            .doNotHaveSimpleName("package-info")
+            .should()
+            .bePublic();
+
+    @ArchTest
+    static void dependenciesPointOneWay(JavaClasses classes) {
+        ArchitectureRules.checkOrder(classes, BOTTOM_UP, HIDDEN, TestWorkers.class, AutoConfigureTestWorkers.class);
+    }
+
+    @ArchTest
+    static final ArchTests shared = ArchTests.in(ArchitectureRules.class);
+}

@@ -1,0 +1,108 @@
+package dev.dispatch.engine.boot;
+
+import static dev.dispatch.engine.boot.CounterApplication.countersOf;
+import static dev.dispatch.engine.boot.CounterApplication.transactionsOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.boot.CounterApplication.Add;
+import dev.dispatch.engine.boot.CounterApplication.Counters;
+import dev.dispatch.engine.boot.CounterApplication.Jobs;
+import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Web and worker processes of one application. */
+@Slow
+class CallerOnlyTests {
+    private static final String WEB = "--dispatch.caller-only=true";
+    private static final String WORKER = "--spring.profiles.active=jobs";
+    private static final String CAUSE = "No instance runs workers";
+
+    private final CounterApplication.Cluster cluster = new CounterApplication.Cluster();
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application", "none"})
+    void workerProcessesRunAllJobsThroughDeploysOfBothGroups(String type) {
+        String store = "--dispatch.store.type=" + type;
+        var oldWeb = cluster.start(WEB, store);
+        var oldWorker = cluster.start(WORKER, store);
+        await().until(() -> oldWorker.getBean(Jobs.class).ran.size() == 4);
+        assertThat(countersOf(oldWeb).call("Counter", new Add(1))).isEqualTo(1);
+
+        var web = cluster.start(WEB, store);
+        oldWeb.close();
+        var worker = cluster.start(WORKER, store);
+        oldWorker.close();
+        await().until(() -> worker.getBean(Jobs.class).ran.size() == 4);
+        assertThat(countersOf(web).call("Counter", new Add(1))).isEqualTo(2);
+        assertThat(web.getBean(Counters.class).scheduledTurns).hasValue(0);
+
+        WorkerEngine engine = worker.getBean(WorkerEngine.class);
+        UUID id = web.getBean(WorkerEngine.class).instances().self().id();
+        assertThat(engine.overview().read().instances())
+                .filteredOn(Overview.ClusterInstance::callerOnly)
+                .extracting(Overview.ClusterInstance::id)
+                .containsExactly(id);
+        assertThatThrownBy(() -> engine.instances()
+                        .control()
+                        .setDrained(engine.instances().find(id).orElseThrow(), false))
+                .hasMessageContaining("dispatch.caller-only=true");
+    }
+
+    @Test
+    void rowsWaitAndOtherCallsAreRefusedWhileNoWorkerProcessRuns() {
+        var web = cluster.start(WEB);
+        Workers<Integer> counters = countersOf(web);
+        for (int round : List.of(1, 2)) {
+            await().untilAsserted(() ->
+                    assertThatThrownBy(() -> counters.find("Counter")).hasMessageContaining(CAUSE));
+            assertThatThrownBy(() -> counters.stream().toList()).hasMessageContaining(CAUSE);
+            assertThatThrownBy(() -> counters.send("Counter", new Add(10)))
+                    .isInstanceOf(WorkersUnavailableException.class)
+                    .hasMessageContaining(CAUSE);
+            transactionsOf(web)
+                    .executeWithoutResult(status -> counters.onCommit().send("Counter", new Add(1)));
+
+            var worker = cluster.start(WORKER);
+            await().until(() -> counters.find("Counter").map(Status::state).equals(Optional.of(round)));
+            worker.close();
+        }
+    }
+
+    @Test
+    void lastWorkerProcessSavesEachCallThatItHasAcknowledgedFromMemory() {
+        Workers<Integer> counters = countersOf(cluster.start(WEB, "--dispatch.store.acknowledge=memory"));
+        var worker = cluster.start();
+        Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Void> calls = CompletableFuture.runAsync(() -> {
+            for (int number = 0; number < 100_000; number++) {
+                counters.enlist("Counter " + number, 0);
+                acknowledged.add("Counter " + number);
+            }
+        });
+        await().until(() -> acknowledged.size() > 100);
+        worker.close();
+        assertThatThrownBy(calls::join).hasCauseInstanceOf(WorkersUnavailableException.class);
+
+        assertThat(countersOf(cluster.start()).stream().map(Status::name)).containsAll(acknowledged);
+    }
+}

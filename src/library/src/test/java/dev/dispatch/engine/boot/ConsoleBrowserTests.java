@@ -1,0 +1,520 @@
+package dev.dispatch.engine.boot;
+
+import static dev.dispatch.engine.boot.DeviceApplication.CONSOLE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.engine.boot.DeviceApplication.Device;
+import dev.dispatch.engine.boot.DeviceApplication.Report;
+import dev.dispatch.engine.boot.Wallets.Deposit;
+import dev.dispatch.engine.boot.Wallets.Wallet;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.testing.Browser;
+import dev.dispatch.testing.NeedsBrowser;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Workers;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.http.HttpHeaders;
+
+/** The console of an application's workers in a real browser, behind the application's login. */
+@Slow
+@NeedsBrowser
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ConsoleBrowserTests {
+    private static final Device HEALTHY = new Device("10.0.0.1", 0);
+    private static final Device BROKEN = new Device("10.9.<b>7</b>", 0);
+    /** The first number that JavaScript rounds. */
+    private static final long HUGE = 9_007_199_254_740_993L;
+
+    private final ConfigurableApplicationContext application =
+            DeviceApplication.start("--dispatch.workers.devices.retry-after=1h", Wallets.ARGUMENT);
+    private final WorkerEngine engine = application.getBean(WorkerEngine.class);
+    private final Workers<Device> devices = DeviceApplication.workers(application, "devices");
+
+    @BeforeEach
+    void terminateAll() {
+        DeviceApplication.terminateAll(application);
+    }
+
+    @AfterAll
+    void stop() {
+        application.getBean(DeviceApplication.class).printed.complete(true);
+        application.close();
+    }
+
+    @Test
+    void consoleDrainsAndResumesAnotherInstance() {
+        String[] sameCluster = Stream.of("dispatch.cluster.name", "dispatch.cluster.members", "spring.main.sources")
+                .map(name -> "--" + name + "=" + application.getEnvironment().getProperty(name))
+                .toArray(String[]::new);
+
+        try (ConfigurableApplicationContext other = DeviceApplication.start(sameCluster);
+                Browser browser = open("")) {
+            Instances others = other.getBean(WorkerEngine.class).instances();
+            String first = "[data-name='" + engine.instances().self().id() + "'] ";
+            String second = "[data-name='" + others.self().id() + "'] ";
+            browser.awaitText(second + "th", others.hostOf(others.self().name()));
+            browser.awaitText(second + ".may-act", "Yes");
+            browser.awaitText("#store", "No store");
+
+            browser.click(second + "[aria-label^=Drain]");
+            browser.awaitText("#outcome", "Started to drain ");
+            browser.awaitText(second + ".condition", "Drained");
+            browser.awaitText(first + ".share", "100%");
+            assertThat(others.self().state()).isEqualTo(Instance.State.DRAINED);
+            browser.click(first + "[aria-label^=Drain]");
+            browser.awaitText("#outcome", "Cannot drain");
+            assertThat(browser.accessibilityProblems()).isEmpty();
+
+            browser.click(second + "[aria-label^=Resume]");
+            browser.awaitText(second + ".condition", "Active");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void eachPageSaysWhenCallsAreNotDurable(@TempDir Path folder) throws SQLException {
+        Path file = folder.resolve("workers.db");
+        try (var stored = DeviceApplication.start("--dispatch.store.type=sqlite", "--dispatch.store.file=" + file);
+                Browser browser = Browser.open(DeviceApplication.port(stored))) {
+            DeviceApplication.logIn(browser, "");
+            browser.awaitText("#instances .store", "Safe");
+
+            try (Connection other = DriverManager.getConnection("jdbc:sqlite:" + file + "?busy_timeout=30000");
+                    Statement lock = other.createStatement()) {
+                lock.execute("BEGIN IMMEDIATE");
+                DeviceApplication.<Device>workers(stored, "devices").enlist("Ada", HEALTHY);
+
+                browser.awaitText("#instances .store", "Away");
+                browser.awaitText("#store-away", "not durable");
+                assertThat(browser.accessibilityProblems()).isEmpty();
+                browser.show(CONSOLE + "/workers/devices").awaitText("#store-away", "not durable");
+            }
+
+            browser.show(CONSOLE).awaitText("#instances .store", "Safe");
+            assertThat(browser.find("#store-away").getText()).isEmpty();
+        }
+    }
+
+    @Test
+    void consoleSteersWorkersBehindALogin() {
+        String odd = "<i>a/b;%.</i> 🦸";
+        enlist("Ada", "Adam", "Bob");
+        devices.enlist(odd, new Device(BROKEN.address(), HUGE));
+        try (Browser browser = open("/workers/devices")) {
+            browser.awaitText("tbody tr:first-child .outcome", "No route to 10.9.<b>7</b>");
+            browser.awaitText("#filters [data-status=failing]", "1");
+            browser.awaitText("[data-action=pause]", "Pause all 4");
+
+            browser.click("[data-name=Bob] input");
+            browser.awaitText("[data-action=pause]", "Pause selected");
+            browser.click("[data-action=pause]");
+            browser.awaitText("[data-name=Bob] .next", "paused");
+            assertThat(devices.stream().filter(Status::paused).map(Status::name))
+                    .containsExactly("Bob");
+            assertThat(browser.accessibilityProblems()).as("kind").isEmpty();
+
+            browser.find("#search").sendKeys("ad");
+            browser.awaitText("[data-action=terminate]", "Terminate all 2 matching");
+            browser.click("[data-action=terminate]");
+            browser.awaitText("dialog", "Terminate 2 workers matching “ad”?");
+            browser.click("dialog [autofocus]");
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Terminated 2 workers");
+            browser.awaitText("#ended", "Adam");
+            browser.find("#search").sendKeys("x");
+            browser.awaitText("#empty", "No name contains “adx”");
+
+            browser.show(CONSOLE + "/workers/devices").click(".failing a");
+            browser.awaitText("#title", odd);
+            browser.awaitText("#last-outcome", "Failed after");
+            browser.awaitText("#failure", "10.9.<b>7</b>");
+            browser.awaitText("#stack", "DeviceApplication");
+            browser.awaitText("#attempts tbody", "10.9.<b>7</b>");
+            browser.awaitText("#schedule", "Every 10 minutes");
+            browser.awaitText("#state", "9007199254740993");
+            browser.click("[data-action=pause]");
+            browser.awaitText("#next-turn", "paused");
+            assertThat(browser.accessibilityProblems()).as("worker").isEmpty();
+            assertThat(browser.consoleMessages()).noneMatch(message -> message.contains("/dispatch"));
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#status", "Terminated");
+            assertThat(devices.stream().map(Status::name)).containsExactly("Bob");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void refreshKeepsViewFocusSelectionAndErrors() {
+        Map<String, Device> many =
+                IntStream.range(100, 220).boxed().collect(Collectors.toMap(number -> "D" + number, number -> HEALTHY));
+        devices.enlist(many);
+        try (Browser browser = open("/workers/devices?sort=name,asc&page=7")) {
+            browser.awaitText("tbody tr:first-child", "D200");
+            browser.click("#previous");
+            browser.awaitText("tbody tr:first-child", "D150");
+            assertThat(browser.run("return location.search")).isEqualTo("?sort=name%2Casc&page=1");
+            browser.click("[data-name=D160] input");
+
+            browser.block("*/api/workers*");
+            browser.click("[data-action=pause]");
+            browser.awaitText("#outage", "The instance does not answer");
+            browser.run("document.querySelector('[data-name=D160] input').focus()");
+            enlist("A");
+            browser.block("nothing");
+
+            browser.awaitText("tbody tr:first-child", "D149");
+            browser.awaitLive();
+            assertThat(browser.find("#outcome").getText()).startsWith("Could not pause 1 selected worker");
+            assertThat(browser.shows("[data-name=D160] input:checked:focus")).isTrue();
+            assertFitsAPhone(browser);
+            browser.back();
+            browser.awaitText("tbody tr:first-child", "D199");
+
+            browser.visit(CONSOLE + "/workers/devices?sort=nonsense");
+            browser.awaitText("#outcome", "This is the default view");
+            browser.awaitText("#matching", "121 workers");
+        }
+    }
+
+    @Test
+    void consoleShowsStuckAndLateWorkers() {
+        Workers<Report> reports = DeviceApplication.workers(application, "reports");
+        reports.enlist("Annual", new Report(0));
+        await().until(() -> application.getBean(DeviceApplication.class).printed.getNumberOfDependents() > 0);
+        reports.enlist("Monthly", new Report(0));
+        try (Browser browser = open("/workers/reports")) {
+            browser.awaitText("[data-name=Annual] .next", "stuck for");
+            browser.awaitText("[data-name=Monthly] .next", "s late");
+
+            browser.click("#filters [data-status=overdue]");
+            browser.awaitText("#matching", "1 overdue worker");
+            assertThat(browser.shows("[data-name=Monthly]")).isTrue();
+        }
+    }
+
+    @Test
+    void failuresAreGroupedAndActionsRespectTheFilter() {
+        enlist("Ada");
+        devices.enlist("Bob", BROKEN);
+        devices.enlist("Cid", BROKEN);
+        devices.enlist("Dan", new Device("", 0));
+        try (Browser browser = open("")) {
+            browser.awaitText("#overview [data-status=failing]", "3");
+            browser.click("#overview [data-status=failing]");
+            browser.awaitText("#matching", "3 failing workers");
+            browser.awaitText("#causes li:first-child", "No route to 10.9.<b>7</b>");
+            browser.awaitText("#causes li:last-child", "has no address");
+
+            browser.click("#causes li:first-child .group");
+            browser.awaitText("#matching", "2 failing workers with this cause");
+            browser.click("#causes li:first-child button");
+            browser.awaitText("#outcome", "Scheduled a turn for 2 workers");
+            browser.awaitText("[data-name=Bob] .outcome", "2×");
+            browser.click("[data-action=pause]");
+            browser.awaitText("dialog", "Pause 2 failing workers with this cause?");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Paused 2 workers");
+            assertThat(devices.stream().filter(Status::paused).map(Status::name))
+                    .containsExactlyInAnyOrder("Bob", "Cid");
+            browser.click("#causes li:first-child button");
+            browser.awaitText("#outcome", "Skipped 2 paused workers. Resume them first.");
+
+            browser.click("#filters [data-status=paused]");
+            browser.awaitText("#matching", "2 paused workers");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void terminationIsRefusedIfMoreWorkersFailThanWereConfirmed() {
+        devices.enlist("Ada", BROKEN);
+        try (Browser browser = open("/workers/devices?status=failing")) {
+            browser.awaitText("[data-action=terminate]", "Terminate all 1 matching");
+            browser.click("[data-action=terminate]");
+            devices.enlist("Bob", BROKEN);
+            browser.awaitText("#matching", "2 failing workers");
+
+            browser.click("#confirm");
+
+            browser.awaitText("#outcome", "Could not terminate 1 failing worker. 2 match by now.");
+            assertThat(devices.stream()).hasSize(2);
+        }
+    }
+
+    @Test
+    void searchOfStatesActsOnNoMoreWorkersThanItShowed() {
+        Device wanted = new Device("Köln+1 🦸", 0);
+        enlist("Ada");
+        devices.enlist(Map.of("Bob", wanted, "Cid", wanted));
+        try (Browser browser = open("/workers/devices")) {
+            browser.find("#search-state").sendKeys("köln+1 ");
+            browser.awaitText("#matching", "2 workers whose state contains “köln+1”");
+            assertThat(browser.accessibilityProblems("#list")).isEmpty();
+            browser.click("[data-action=pause]");
+            devices.enlist("Dan", wanted);
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "3 match by now. Nothing was changed.");
+
+            browser.awaitText("[data-action=terminate]", "Terminate all 3 matching");
+            browser.click("[data-action=terminate]");
+            browser.click("#confirm");
+            browser.awaitText("#empty", "No living worker matches");
+            assertThat(devices.stream().map(Status::name)).containsExactly("Ada");
+
+            browser.click("#filters [data-status=ended]");
+            browser.awaitText("#ended", "Dan");
+            browser.find("#search-state:disabled:placeholder-shown");
+            assertFitsAPhone(browser);
+        }
+    }
+
+    @Test
+    void callerOnlyInstanceIsHealthyAndHasNoButton() {
+        try (Browser browser = open("")) {
+            browser.run("""
+                    const { fetch } = window;
+                    window.fetch = async (...request) => {
+                      const body = await (await fetch(...request)).json();
+                      body.instances?.push({ ...body.instances[0], id: "web", state: "DRAINED", share: 0, callerOnly: true });
+                      return Response.json(body);
+                    };""");
+
+            browser.awaitText("[data-name=web] .condition .success", "Caller only");
+            assertThat(browser.shows("[data-name=web] button")).isFalse();
+        }
+    }
+
+    @Test
+    void operatorRetriesAndDiscardsMessagesAndJobs() {
+        Workers<Wallet> wallets = DeviceApplication.workers(application, "wallets");
+        Wallets bank = application.getBean(Wallets.class);
+        bank.isOpen = false;
+        wallets.send("Ada", new Deposit("<b>first</b>", HUGE));
+        wallets.send("Ada", new Deposit("second", 2));
+        wallets.enlist("Bob", Wallet.RENEWING);
+        try (Browser browser = open("")) {
+            browser.awaitText("[data-name=wallets] [data-status=gave-up]", "1");
+            browser.awaitText("[data-name=wallets] .dead", "2");
+            browser.click("[data-name=wallets] .dead a");
+            browser.awaitText("#dead-letters tr:last-child .why", "Refused <b>first</b>");
+            browser.click("#dead-letters tr:last-child summary");
+            browser.awaitText("#dead-letters tr:last-child pre", "9007199254740993");
+            assertThat(browser.accessibilityProblems("#dead-letters")).isEmpty();
+            assertThat(browser.run(
+                            "const page = document.documentElement; return page.scrollWidth <= page.clientWidth"))
+                    .isEqualTo(true);
+
+            bank.isOpen = true;
+            wallets.pause("Ada");
+            browser.click("#dead-letters .all [value=retry]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Retried 2 dead letters.");
+            browser.awaitText("[data-name=Ada] .next", "2 messages");
+            browser.click("#filters [data-status=gave-up]");
+            browser.awaitText("[data-action=resume]", "Retry all 1 matching");
+            browser.click("[data-action=resume]");
+            browser.click("#confirm");
+            browser.awaitText("#matching", "0 workers that gave up");
+
+            browser.show(CONSOLE + "/workers/wallets/Ada").awaitText("#messages", "Waits until the worker is resumed");
+            browser.click("#messages tr:last-child [value=discard]");
+            browser.click("#confirm");
+            browser.awaitText("#outcome", "Discarded 1 message.");
+            assertFitsAPhone(browser);
+            browser.click("[data-action=resume]");
+            browser.awaitText("#attempts", "Received");
+            assertThat(wallets.find("Ada").orElseThrow().state().notes()).containsExactly("<b>first</b>");
+
+            browser.show(CONSOLE + "/workers/recurring/audit").awaitText("#status", "Last run failed");
+            assertThat(browser.shows("#edit, [data-action=terminate]")).isFalse();
+        }
+    }
+
+    @Test
+    void keyboardReadsTheMinutesOfAChart() {
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices")) {
+            browser.find("figure[data-name=turns] path[d^=M]");
+
+            browser.run("document.querySelector('figure[data-name=turns] input').focus()");
+            browser.find("figure[data-name=turns] input[aria-valuetext$='in this minute so far']");
+            browser.type(Keys.HOME.toString());
+
+            browser.find("figure[data-name=turns] input[aria-valuetext^='0 at ']");
+            browser.awaitText("figure[data-name=latenessMillis] figcaption", "0 ms at ");
+        }
+    }
+
+    @Test
+    void timeAxisGrowsWithTheData() {
+        try (Browser browser = open("/workers/devices")) {
+            Object axes = browser.run("""
+                    const script = document.querySelector("script[type=module]").src;
+                    return import(new URL("charts.js", script)).then(({ showCharts }) => [0, 1, 20, 60].map((age) => {
+                      const minute = (_, index) => ({
+                        at: new Date(index * 60000).toISOString(),
+                        turns: 0, failures: index === 60 - age ? 1 : 0, latenessMillis: 0, backlog: 0,
+                      });
+                      showCharts(Array.from({ length: 60 }, minute), {});
+                      const chart = document.querySelector("figure[data-name=turns]");
+                      return `${chart.querySelector("svg").viewBox.baseVal.width} bars, last ${chart.querySelector("input").max}`;
+                    }));
+                    """);
+
+            assertThat(axes)
+                    .isEqualTo(List.of("5 bars, last 4", "5 bars, last 4", "21 bars, last 20", "60 bars, last 59"));
+        }
+    }
+
+    @Test
+    void searchLeadsToAnEndedWorker() {
+        devices.enlist("Fax", new Device("10.0.0.77", 0));
+        devices.terminate("Fax");
+        try (Browser browser = open("/workers/devices")) {
+            browser.find("#search").sendKeys("fax");
+            browser.awaitText("#scope", "No living worker matches");
+            browser.awaitText("#ended [data-name=Fax]", "Terminated");
+            assertThat(browser.shows("#actions")).isFalse();
+            assertThat(browser.accessibilityProblems("#list")).isEmpty();
+
+            browser.click("#ended [data-name=Fax] a");
+            browser.awaitText("#status", "Terminated");
+            browser.awaitText("#ended-at", "ago");
+            browser.awaitText("#state", "10.0.0.77");
+            assertThat(browser.shows("#actions, #edit")).isFalse();
+
+            browser.show(CONSOLE + "/workers/devices/Nobody").awaitText("#missing", "There is no such worker");
+        }
+    }
+
+    @Test
+    void draftOfAStateOutlastsRefusalRefreshAndConflict() {
+        devices.enlist("Ada", new Device(BROKEN.address(), HUGE));
+        try (Browser browser = open("/workers/devices/Ada")) {
+            browser.awaitText("#status", "Failing");
+            devices.pause("Ada");
+            browser.click("#edit");
+            replaceInDraft(browser, "\"10.9.<b>7</b>\"", "[7]");
+            browser.click("#save");
+            browser.find("#draft[aria-invalid=true]");
+            browser.awaitText("#refusal", "address");
+            assertThat(browser.accessibilityProblems("#editor")).isEmpty();
+
+            replaceInDraft(browser, "[7]", "\"10.0.0.7\"");
+            Device other = devices.update("Ada", device -> new Device("10.9.0.8", 1));
+            browser.awaitText("#state", "10.9.0.8");
+            browser.click("#save");
+            browser.awaitText("#save", "Overwrite");
+            browser.run(
+                    "document.querySelector('#save').dispatchEvent(new MouseEvent('click', { detail: 2, cancelable: true }))");
+            assertThat(browser.shows("#refusal:not(:empty)"))
+                    .as("a double click saves once")
+                    .isTrue();
+            assertThat(devices.find("Ada").map(Status::state)).contains(other);
+
+            browser.click("#save");
+            browser.awaitText("#outcome", "Saved");
+            assertThat(devices.find("Ada").map(Status::state)).contains(new Device("10.0.0.7", HUGE));
+        }
+    }
+
+    @Test
+    void onlyWebAddressesOfTracesAreLinks() {
+        enlist("Ada");
+        try (Browser browser = open("/workers/devices/Ada")) {
+            browser.awaitText("#attempts", "Completed");
+            browser.run("""
+                    const { fetch } = window;
+                    window.fetch = async (...request) => {
+                      const body = await (await fetch(...request)).json();
+                      body.attempts &&= ["https://localhost/trace/1", "javascript:void 0"].map((traceUrl) =>
+                        ({ ...body.attempts[0], traceId: "cafe", traceUrl }));
+                      return Response.json(body);
+                    };""");
+
+            browser.awaitText("#attempts tr:first-child a[href='https://localhost/trace/1']", "Open trace");
+            browser.awaitText("#attempts tr:last-child a:not([href])", "cafe");
+        }
+    }
+
+    @Test
+    void hiddenTabFetchesNothing() {
+        try (Browser browser = open("/workers/devices")) {
+            Object calls = browser.run("""
+                    const { fetch } = window;
+                    let calls = 0;
+                    window.fetch = (...request) => (calls++, fetch(...request));
+                    const turn = (hidden) => {
+                      Object.defineProperty(document, "hidden", { value: hidden, configurable: true });
+                      document.dispatchEvent(new Event("visibilitychange"));
+                      return new Promise((done) => setTimeout(() => done(calls)));
+                    };
+                    return turn(true).then(async (whileHidden) => [whileHidden, await turn(false) > 0]);""");
+
+            assertThat(calls).isEqualTo(List.of(0L, true));
+        }
+    }
+
+    @Test
+    void policyAllowsOnlyTheFilesOfTheConsole() throws IOException {
+        URLConnection page = URI.create("http://127.0.0.1:" + DeviceApplication.port(application) + CONSOLE)
+                .toURL()
+                .openConnection();
+        page.setRequestProperty("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("user", "secret", null));
+        page.getInputStream().close();
+
+        assertThat(String.join(", ", page.getHeaderFields().getOrDefault("Content-Security-Policy", List.of())))
+                .contains("default-src 'none'", "script-src 'self';", "frame-ancestors 'self'")
+                .doesNotContain("unsafe");
+        assertThat(page.getHeaderField("X-Content-Type-Options")).isEqualTo("nosniff");
+    }
+
+    private static void replaceInDraft(Browser browser, String before, String after) {
+        String draft = String.valueOf(browser.find("#draft").getDomProperty("value"));
+        assertThat(draft).contains(before);
+        browser.find("#draft").clear();
+        browser.find("#draft").sendKeys(draft.replace(before, after));
+    }
+
+    private static void assertFitsAPhone(Browser browser) {
+        browser.resize(320, 640);
+        assertThat(browser.run("return document.documentElement.scrollWidth <= 320"))
+                .isEqualTo(true);
+    }
+
+    private Browser open(String path) {
+        Browser browser = Browser.open(DeviceApplication.port(application));
+        DeviceApplication.logIn(browser, path);
+        return browser;
+    }
+
+    private void enlist(String... names) {
+        for (String name : names) {
+            devices.enlist(name, HEALTHY);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.grid.settings.UnknownSettings;
+import dev.dispatch.testing.LoggedWarnings;
+import dev.dispatch.worker.Workers;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.http.HttpStatus;
+import org.springframework.test.web.servlet.assertj.MockMvcTester;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.config.annotation.EnableWebMvc;
+import org.springframework.web.servlet.config.annotation.ViewControllerRegistry;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+
+/** Where the console is, and how it shares that path with the application. */
+@ExtendWith(OutputCaptureExtension.class)
+class ConsolePathTests {
+    private static final String FILE = "/files/workers/workers.css";
+
+    @RegisterExtension
+    final LoggedWarnings routeWarnings = new LoggedWarnings(Workers.class);
+
+    @RegisterExtension
+    final LoggedWarnings settingWarnings = new LoggedWarnings(UnknownSettings.class);
+
+    private final WebApplicationContextRunner application = new WebApplicationContextRunner()
+            .withPropertyValues("dispatch.web.local=true")
+            .withUserConfiguration(Parcels.class, UnstartedApplication.class);
+
+    @EnableWebMvc
+    @RestController
+    static class Parcels implements WebMvcConfigurer {
+        @GetMapping("/dispatch")
+        String list() {
+            return "parcels";
+        }
+
+        @PostMapping("/dispatch/workers/new")
+        void hire() {}
+
+        @Override
+        public void addViewControllers(ViewControllerRegistry views) {
+            views.addRedirectViewController("/dispatch/workers/old", "/staff");
+            views.addStatusController("/**", HttpStatus.GONE);
+        }
+    }
+
+    @Test
+    void routesOfTheApplicationWinAndAreReported(CapturedOutput output) {
+        application.run(context -> {
+            MockMvcTester mvc = MockMvcTester.from(context);
+
+            assertThat(mvc.get().uri("/dispatch")).hasBodyTextEqualTo("parcels");
+            assertThat(mvc.get().uri("/dispatch/workers/old")).hasRedirectedUrl("/staff");
+            assertThat(mvc.get().uri("/dispatch/workers/new")).bodyText().contains(FILE);
+            assertThat(output).contains("route /dispatch wins over the console").doesNotContain("route /** ");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/jobs,       /jobs,                       jobs",
+        "/admin/jobs/, /admin/jobs,                 ../admin/jobs",
+        "/admin/jobs, /admin/jobs/workers/devices, ../../../admin/jobs"
+    })
+    void consoleMovesToItsPath(String path, String page, String base, CapturedOutput output) {
+        application.withPropertyValues("dispatch.web.path=" + path).run(context -> {
+            MockMvcTester mvc = MockMvcTester.from(context);
+
+            assertThat(mvc.get().uri(page)).bodyText().contains('"' + base + FILE);
+            assertThat(mvc.get().uri(path + FILE)).hasContentTypeCompatibleWith("text/css");
+            assertThat(mvc.get().uri(path + "/api/workers/none")).hasContentType("application/problem+json");
+            assertThat(mvc.get().uri("/dispatch" + FILE)).hasStatus(HttpStatus.GONE);
+            assertThat(output).doesNotContain("wins over", "has no effect");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "/", "jobs", "/{jobs}", "/jobs/**", "/../jobs"})
+    void invalidPathIsRefused(String path) {
+        application
+                .withPropertyValues("dispatch.web.path=" + path)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("dispatch.web.path=", "must be a path such as /admin/dispatch"));
+    }
+}

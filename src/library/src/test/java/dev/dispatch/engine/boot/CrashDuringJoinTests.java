@@ -1,0 +1,84 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.anyString;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.spy;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.cluster.LocalInstance;
+import dev.dispatch.grid.cluster.NameClaims;
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Workers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The only instance that holds data crashes while another one joins. */
+@Slow
+class CrashDuringJoinTests {
+    private final int port = FreePorts.first();
+    private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        instances.forEach(ConfigurableApplicationContext::close);
+    }
+
+    /** The step is a method of {@link NameClaims}, or the time after the claim. */
+    @ParameterizedTest
+    @CsvSource({"none, claim", "none, requireSameSettings", "none, afterClaim", "sqlite, requireSameSettings"})
+    void joiningInstanceTakesOver(String store, String step, @TempDir Path folder) {
+        String[] settings = {"--dispatch.store.type=" + store, "--dispatch.store.file=" + folder.resolve("db")};
+        ConfigurableApplicationContext old =
+                HookedApplication.of(port, bean -> bean).run(settings);
+        instances.add(old);
+        counters(old).enlist("Old", 0);
+        HazelcastInstance peer = HookedApplication.engine(old).getBean(HazelcastInstance.class);
+        Runnable crash = peer.getLifecycleService()::terminate;
+
+        ConfigurableApplicationContext heir = HookedApplication.of(port, bean -> {
+                    if (bean instanceof LocalInstance && step.equals("afterClaim")) {
+                        crash.run();
+                    }
+                    return bean instanceof NameClaims claims ? runningAt(step, crash, claims) : bean;
+                })
+                .run(settings);
+        instances.add(heir);
+
+        assertThat(peer.getLifecycleService().isRunning()).isFalse();
+        assertThat(counters(heir).enlist("Old", 0)).isEqualTo(store.equals("none"));
+        counters(heir).enlist("New", 0);
+        await().until(() -> counters(heir).find("New").orElseThrow().state() > 0);
+        EngineContext engine = HookedApplication.engine(heir);
+        assertThat(engine.getBean(NameClaims.class).all())
+                .containsOnlyKeys(engine.getBean(LocalInstance.class).name());
+    }
+
+    /** Returns claims that run the action before this method uses a map. */
+    private static NameClaims runningAt(String method, Runnable action, NameClaims claims) {
+        HazelcastInstance member = spy(claims.hazelcast());
+        doAnswer(call -> {
+                    if (StackWalker.getInstance()
+                            .walk(frames -> frames.anyMatch(
+                                    frame -> frame.getMethodName().equals(method)))) {
+                        action.run();
+                    }
+                    return call.callRealMethod();
+                })
+                .when(member)
+                .getMap(anyString());
+        return new NameClaims(member, claims.key(), claims.properties(), claims.choices());
+    }
+
+    private static Workers<Integer> counters(ConfigurableApplicationContext instance) {
+        return DeviceApplication.workers(instance, "counters");
+    }
+}

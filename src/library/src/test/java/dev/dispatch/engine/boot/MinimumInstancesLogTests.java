@@ -1,0 +1,47 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.testing.LoggedWarnings;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Workers;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+@ExtendWith(OutputCaptureExtension.class)
+@Slow
+class MinimumInstancesLogTests {
+
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(Workers.class);
+
+    private Instance.State state = Instance.State.ACTIVE;
+
+    @Test
+    void coldStartIsNoShortageButADrainedClusterIs(CapturedOutput output) {
+        Instances instances = mock(Instances.class, RETURNS_DEEP_STUBS);
+        when(instances.gate()).thenReturn(new Gate(1, () -> 0, () -> state));
+        when(instances.self().state()).then(call -> state);
+        MinimumInstancesLog log = new MinimumInstancesLog(mock(HazelcastInstance.class, RETURNS_DEEP_STUBS), instances);
+
+        log.check(); // another starting instance announces itself
+        state = Instance.State.JOINING;
+        log.start();
+        assertThat(output).doesNotContain("drained");
+
+        state = Instance.State.DRAINED;
+        log.check();
+        log.check();
+        assertThat(output).containsOnlyOnce("All remaining instances are drained");
+    }
+}

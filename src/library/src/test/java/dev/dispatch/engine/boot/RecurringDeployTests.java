@@ -1,0 +1,187 @@
+package dev.dispatch.engine.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.dispatch.testing.FreePorts;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Recurring;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerGaveUpEvent;
+import dev.dispatch.worker.Workers;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** An application that has jobs, but no Worker bean. */
+@Slow
+@ExtendWith(OutputCaptureExtension.class)
+class RecurringDeployTests {
+    private static final int ADDED_JOBS = 30;
+
+    private final int port = FreePorts.first();
+    private final AtomicBoolean isAway = new AtomicBoolean();
+    private final DataSource database =
+            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1") {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    if (isAway.get()) {
+                        throw new SQLException("Connection refused", "08001");
+                    }
+                    return super.getConnection();
+                }
+            };
+    private final List<ConfigurableApplicationContext> started = new ArrayList<>();
+    private final Queue<String> runs = new ConcurrentLinkedQueue<>();
+
+    @ImportAutoConfiguration({WorkersAutoConfiguration.class, DeclaredTypeConfiguration.class})
+    static class Application {
+        final AtomicBoolean hasSwept = new AtomicBoolean();
+        final Queue<WorkerGaveUpEvent> events = new ConcurrentLinkedQueue<>();
+
+        @Recurring(name = "report", every = "${report:100d}")
+        void report() {}
+
+        @Recurring(name = "hanging", every = "${hanging:-}")
+        void hang() throws InterruptedException {
+            new CountDownLatch(1).await();
+        }
+
+        @Recurring(name = "sweep", cron = "${sweep:-}")
+        void sweep() {
+            hasSwept.set(true);
+        }
+
+        @EventListener
+        void on(WorkerGaveUpEvent event) {
+            events.add(event);
+        }
+    }
+
+    record Added(Queue<String> runs) {
+        @Recurring(every = "1d")
+        void run(Turn turn) {
+            runs.add(turn.name() + " in attempt " + turn.attempt());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        isAway.set(false);
+        started.forEach(ConfigurableApplicationContext::close);
+        new JdbcTemplate(database).execute("DROP ALL OBJECTS");
+    }
+
+    @Test
+    void rollingDeployChangesAScheduleKeepsItsPauseAndRunsEachNewJobOnce(CapturedOutput log) {
+        ConfigurableApplicationContext old = start(0, "--dispatch.instance-name=old");
+        await().until(() -> daysUntilReport(jobs(old)) >= 99);
+        assertThat(jobs(old).pause("report")).isTrue();
+
+        Workers<?> jobs = jobs(start(ADDED_JOBS, "--report=10d"));
+        await().until(() -> daysUntilReport(jobs) <= 10 && !runs.isEmpty());
+        assertThat(runs).hasSizeLessThan(ADDED_JOBS);
+        assertThat(log).contains("lacks the @Recurring jobs added0.run");
+        old.close();
+
+        await().untilAsserted(() -> assertThat(runs).hasSize(ADDED_JOBS));
+        assertThat(runs).doesNotHaveDuplicates().allMatch(run -> run.endsWith("attempt 1"));
+        assertThat(jobs.find("report").orElseThrow().paused()).isTrue();
+    }
+
+    @Test
+    void jobRunsWithItsOwnSettingsWhenTheStoreReturnsAfterTheStart(CapturedOutput log) {
+        isAway.set(true);
+        ConfigurableApplicationContext instance = start(
+                0,
+                "--hanging=1d",
+                "--dispatch.recurring.hanging.timeout=50ms",
+                "--dispatch.recurring.hanging.max-attempts=1",
+                "--dispatch.recurring.hanging.limit=1",
+                "--spring.main.lazy-initialization=true");
+        Queue<WorkerGaveUpEvent> events = instance.getBean(Application.class).events;
+        assertThat(events).isEmpty();
+
+        isAway.set(false);
+
+        await().until(() -> !events.isEmpty());
+        assertThat(events.element().failure()).contains("dispatch.recurring.hanging.timeout");
+        assertThat(log)
+                .contains("hanging.limit has no effect", "the jobs are hanging, report, sweep, and each has timeout")
+                .doesNotContain("timeout has no effect");
+    }
+
+    @Test
+    void jobThatReturnsWithAnotherCronWaitsForItsNewTime() {
+        try (ConfigurableApplicationContext old = start(0, "--sweep=* * * * * *")) {
+            await().untilTrue(old.getBean(Application.class).hasSwept);
+        }
+        Instant missed = Instant.now().plusSeconds(1);
+        await().until(() -> Instant.now().isAfter(missed));
+
+        ConfigurableApplicationContext instance = start(0, "--sweep=0 0 0 29 2 *");
+
+        await().untilAsserted(() -> assertThat(
+                        jobs(instance).find("sweep").orElseThrow().nextTurn())
+                .isAfter(Instant.now()));
+        assertThat(instance.getBean(Application.class).hasSwept).isFalse();
+    }
+
+    private static long daysUntilReport(Workers<?> jobs) {
+        return Duration.between(
+                        Instant.now(), jobs.find("report").map(Status::nextTurn).orElse(Instant.EPOCH))
+                .toDays();
+    }
+
+    private static Workers<?> jobs(ApplicationContext instance) {
+        return instance.getBean(Workers.class);
+    }
+
+    private ConfigurableApplicationContext start(int addedJobs, String... settings) {
+        ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .registerShutdownHook(false)
+                .initializers((GenericApplicationContext context) -> {
+                    context.registerBean(DataSource.class, () -> database);
+                    for (int number = 0; number < addedJobs; number++) {
+                        context.registerBean("added" + number, Added.class, () -> new Added(runs));
+                    }
+                })
+                .properties(
+                        "spring.config.name=none",
+                        "spring.main.banner-mode=off",
+                        "logging.level.dev.dispatch.grid.settings=warn",
+                        "logging.level.dev.dispatch.worker.Workers=info",
+                        "dispatch.store.type=application",
+                        "dispatch.cluster.name=jobs-" + port,
+                        "dispatch.cluster.port=" + port,
+                        "dispatch.cluster.members=127.0.0.1:" + port)
+                .run(settings);
+        started.add(instance);
+        return instance;
+    }
+}

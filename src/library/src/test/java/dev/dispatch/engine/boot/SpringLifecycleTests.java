@@ -1,0 +1,129 @@
+package dev.dispatch.engine.boot;
+
+import static dev.dispatch.engine.boot.CounterApplication.countersOf;
+import static dev.dispatch.engine.boot.CounterApplication.transactionsOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.partition.PartitionService;
+import dev.dispatch.engine.boot.CounterApplication.Add;
+import dev.dispatch.engine.boot.CounterApplication.Counters;
+import dev.dispatch.grid.member.HazelcastInternals;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.Workers;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Calls in each phase of an application, and in its transactions. */
+@Slow
+class SpringLifecycleTests {
+    private final CounterApplication.Cluster cluster = new CounterApplication.Cluster();
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void runnerGetsItsReplyWhileOtherTurnsWait() {
+        var instance = cluster.start(beans -> beans.registerBean(ApplicationRunner.class, () -> arguments -> {
+            Workers<Integer> counters = countersOf(beans);
+            counters.enlist("Called", 0);
+            counters.run("Called");
+            counters.send("Other", new Add(1));
+            counters.send("Called", new Add(1));
+            assertThat(counters.call("Called", new Add(2))).isEqualTo(3);
+            assertThat(counters.find("Other").map(Status::state)).contains(0);
+            assertThat(beans.getBean(Counters.class).scheduledTurns).hasValue(0);
+        }));
+        await().until(() -> countersOf(instance).find("Other").orElseThrow().state() == 1);
+        await().until(() -> instance.getBean(Counters.class).scheduledTurns.get() > 0);
+    }
+
+    @Test
+    void callsWorkInThePhaseOfExecutorsAndTheOutboxWorksAfterIt() {
+        List<Integer> replies = new CopyOnWriteArrayList<>();
+        var instance = cluster.start(beans ->
+                beans.registerBean(ThreadPoolTaskExecutor.class, () -> new ThreadPoolTaskExecutor() {
+                    @Override
+                    public void start() {
+                        replies.add(countersOf(beans).call("Counter", new Add(1)));
+                    }
+
+                    @Override
+                    public boolean isRunning() {
+                        return replies.size() == 1;
+                    }
+
+                    @Override
+                    public void stop(Runnable done) {
+                        replies.add(countersOf(beans).call("Counter", new Add(10)));
+                        done.run();
+                    }
+                }));
+        Workers<Integer> counters = countersOf(instance);
+        instance.stop();
+        assertThat(replies).containsExactly(1, 11);
+
+        transactionsOf(instance)
+                .executeWithoutResult(status -> counters.onCommit().send("Counter", new Add(100)));
+        assertThatThrownBy(() -> counters.onCommit().send("Counter", new Add(1_000)))
+                .hasMessageContaining("is stopping");
+        assertThatThrownBy(instance::start).rootCause().hasMessageContaining("Checkpoint and restore is not supported");
+
+        Workers<Integer> next = countersOf(cluster.start());
+        await().until(() -> next.find("Counter").orElseThrow().state() == 111);
+    }
+
+    @Test
+    void callThatWouldLeaveReceiversNoConnectionIsRefused() {
+        var instance = cluster.start();
+        TransactionTemplate reading = transactionsOf(instance);
+        reading.setReadOnly(true);
+        Phaser poolIsFull = new Phaser(10);
+        List<CompletableFuture<String>> calls = IntStream.range(0, 10)
+                .mapToObj(number -> CompletableFuture.supplyAsync(
+                                () -> {
+                                    reading.executeWithoutResult(status -> {
+                                        poolIsFull.arriveAndAwaitAdvance();
+                                        countersOf(instance).call("Counter", new Add(1));
+                                    });
+                                    return "answered";
+                                },
+                                task -> new Thread(task).start())
+                        .exceptionally(String::valueOf))
+                .toList();
+
+        assertThat(calls.stream().map(CompletableFuture::join).filter(outcome -> !outcome.equals("answered")))
+                .singleElement()
+                .asString()
+                .contains("Call outside the transaction");
+        assertThat(countersOf(instance).call("Counter", new Add(0))).isEqualTo(9);
+    }
+
+    @Test
+    void namesBelongToTheSamePartitionsAsInHazelcast() {
+        PartitionService partitions = HookedApplication.contextOf(
+                        cluster.start().getBean(WorkerEngine.class))
+                .getBean(HazelcastInstance.class)
+                .getPartitionService();
+        for (String part : List.of("a", "Zoë ", "世", "🦸", "\ud83e")) {
+            for (int count = 0; count <= 64; count++) {
+                String name = part.repeat(count);
+                assertThat(HazelcastInternals.partitionOf(name, 53))
+                        .isEqualTo(partitions.getPartition(name).getPartitionId());
+            }
+        }
+    }
+}

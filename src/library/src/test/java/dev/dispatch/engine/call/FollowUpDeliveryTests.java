@@ -1,0 +1,91 @@
+package dev.dispatch.engine.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.call.FollowUpDelivery.Progress;
+import dev.dispatch.engine.call.testkit.ManualClock;
+import dev.dispatch.engine.call.testkit.ManualRoster;
+import dev.dispatch.engine.cluster.protocol.FollowUpCommand;
+import dev.dispatch.engine.model.FollowUp;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerMessage;
+import dev.dispatch.worker.Workers;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What a target sees if the source fails over. The source is a mock that never forgets its follow-up. */
+class FollowUpDeliveryTests {
+    private static final RosterId SOURCE = new RosterId("source", 0);
+
+    record Tick() implements WorkerMessage<Integer> {}
+
+    static class Counter implements Receiver<Integer, Tick> {
+        @Override
+        public Integer receive(Integer count, Tick tick, Turn turn) {
+            return count + 1;
+        }
+    }
+
+    private final ManualClock clock = new ManualClock(Instant.EPOCH);
+    private final ManualRoster<Integer> target =
+            ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
+    private final Workers<Integer> counters = new KindWorkers<>(target.kind(), target, target, clock::now);
+    private final RosterAccess source = mock();
+    private final FollowUpDelivery delivery = new FollowUpDelivery(
+            kind -> new FollowUpDelivery.Kind(
+                    target.kind(), kind.equals(SOURCE.kind()) ? source : target, KeyChecker.WITHOUT_STORE),
+            clock::now);
+
+    FollowUpDeliveryTests() {
+        counters.enlist("Ada", 0);
+        OutboxRow row = new OutboxRow(
+                0,
+                new RosterId("test", 0),
+                OutboxRow.Operation.SEND,
+                0,
+                "Ada",
+                null,
+                target.kind().newMessage("Ada", new Tick(), 0, null));
+        var batch = new FollowUpCommand.Batch(List.of(new FollowUp(UUID.randomUUID(), "Bob", row)), false);
+        when(source.query(any(), any()))
+                .thenReturn(Map.of(SOURCE.key(), new FollowUpCommand.Batches(List.of(batch), List.of())));
+    }
+
+    private int countAfterAnHour() {
+        clock.pass(Duration.ofHours(1));
+        return counters.find("Ada").orElseThrow().state();
+    }
+
+    @Test
+    void followUpWhoseConfirmationsGetLostIsAppliedOnce() {
+        when(source.sum(argThat(commands -> commands.get(0) instanceof FollowUpCommand.Confirm)))
+                .thenThrow(new WorkersUnavailableException("lost", null));
+        for (int round = 0; round < 5; round++) {
+            assertThatThrownBy(() -> delivery.deliver(SOURCE)).hasMessage("lost");
+            assertThat(countAfterAnHour()).isOne();
+        }
+    }
+
+    @Test
+    void followUpThatTheNextOwnerLacksIsNotApplied() {
+        ManualRoster<Integer> nextOwner = ManualRoster.of(new Counter(), Integer.class, clock, JsonMapper.shared());
+        when(source.sum(any())).then(call -> nextOwner.sum(call.getArgument(0)));
+        assertThat(delivery.deliver(SOURCE)).isEqualTo(Progress.BLOCKED);
+        assertThat(countAfterAnHour()).isZero();
+    }
+}

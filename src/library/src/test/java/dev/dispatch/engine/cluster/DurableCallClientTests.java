@@ -1,0 +1,212 @@
+package dev.dispatch.engine.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import com.hazelcast.core.IndeterminateOperationStateException;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.RejectedWorker;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.testing.TestSettings;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a call returns or fails, and what it says then. The tests play the part of the commit loop. */
+class DurableCallClientTests {
+
+    private final FakeCluster cluster = new FakeCluster();
+    private @Nullable String outage;
+
+    DurableCallClientTests() {
+        Committer committer = mock();
+        when(committer.instances()).thenReturn(cluster.instances);
+        when(committer.outage()).then(call -> outage);
+        cluster.setCommitter(committer);
+        load(1);
+    }
+
+    @Test
+    void callReturnsOnlyAfterItsSaveAndRunsOnceAlthoughItIsRepeated() {
+        at(3_000, this::save);
+
+        assertThat(enlist("stored")).isOne();
+
+        assertThat(cluster.millis).isEqualTo(3_000);
+        assertThat(cluster.received).hasSizeGreaterThan(2);
+    }
+
+    @Test
+    void callWithMemoryWaitsForNoSave() {
+        assertThat(enlist("memory")).isOne();
+        assertThat(cluster.millis).isZero();
+    }
+
+    @Test
+    void storedRefusesACallInAKnownOutage() {
+        outage = "The store is away";
+
+        assertFails("stored", "The store is away; the call is refused");
+        assertThat(cluster.roster().size()).isZero();
+    }
+
+    @Test
+    void callThatDiscoversAnOutageSaysThatItHasRun() {
+        at(100, () -> outage = "The store is away");
+
+        assertFails(
+                "stored",
+                "The store is away; this call has already run in memory and may still be saved, so the change may or may not have been made");
+        assertThat(cluster.roster().size()).isOne();
+    }
+
+    @Test
+    void preferStoredReturnsInAnOutageOnlyOnceAllInstancesAnswer() {
+        outage = "The store is away";
+        cluster.othersAnswerPings = false;
+        at(1_000, () -> cluster.othersAnswerPings = true);
+
+        assertThat(enlist("prefer-stored")).isOne();
+        assertThat(cluster.millis).isGreaterThanOrEqualTo(1_000);
+    }
+
+    @Test
+    void callDoesNotRunAgainOnAReloadedRoster() {
+        at(100, () -> load(2));
+
+        assertFails("stored", "The workers were loaded again from the store; the change may or may not have been made");
+        assertThat(cluster.roster().size()).isZero();
+    }
+
+    @Test
+    void callGivesUpIfNoSaveFollows() {
+        assertFails("stored", "The store has not confirmed the change in time; this call has already run");
+    }
+
+    @Test
+    void waitingCallFailsWhenThePermitIsDenied() {
+        at(100, () -> cluster.permit = Permit.denied("Evicted"));
+
+        assertFails("stored", "Evicted; ");
+        assertThat(cluster.millis).isEqualTo(100);
+    }
+
+    @Test
+    void callFailsIfTheStoreRejectsItsWorker() {
+        at(100, () -> save(new RejectedWorker("Ada", "too long")));
+
+        assertFails("prefer-stored", "The store rejects Ada (too long); the change is made, but only in memory");
+    }
+
+    @Test
+    void queryThatFailsAtOnceAgainAndAgainTimesOut() {
+        doReturn(CompletableFuture.failedFuture(new IndeterminateOperationStateException("Gone")))
+                .when(cluster.rosters)
+                .submit(anyInt(), any());
+
+        assertThatThrownBy(() -> client("memory").lookUp("Ada"))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageContaining("did not answer in time");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void staleBackupDoesNotMakeAnUpdateThatTheOwnerHasRefused(boolean hasStore) {
+        enlist("memory");
+        WorkerRoster backup = cluster.roster();
+        load(1);
+        enlist("memory");
+        WorkerSnapshot read = Objects.requireNonNull(backup.find("Ada"));
+        var unused = update(read).run(cluster.roster()); // the backup misses this change
+
+        int answer = hasStore
+                ? call("stored", update(read))
+                : client("memory").sum(Map.of(FakeCluster.ROSTER.key(), update(read)));
+
+        assertThat(answer).isEqualTo(WorkerRoster.UpdateResult.OUTDATED.ordinal());
+        @SuppressWarnings("unchecked") // all operations are on rosters
+        var sent = (EntryProcessor<Integer, Roster, ?>) cluster.received.get(cluster.received.size() - 1);
+        Objects.requireNonNull(sent.getBackupProcessor()).process(Map.entry(0, backup));
+
+        assertThat(backup.find("Ada")).isEqualTo(read);
+    }
+
+    private static RosterCommand<Integer> update(WorkerSnapshot read) {
+        return new WorkerCommand.UpdateWorker(
+                UUID.randomUUID(),
+                read.name(),
+                read.enlistedAt(),
+                WorkerEntry.of(read).revision(),
+                new byte[] {'2'},
+                false,
+                5,
+                1,
+                5,
+                2);
+    }
+
+    private int enlist(String acknowledge) {
+        return call(acknowledge, FakeCluster.enlistCommand("Ada"));
+    }
+
+    private int call(String acknowledge, RosterCommand<Integer> command) {
+        return new DurableCallClient(FakeCluster.ROSTER.kind(), client(acknowledge), cluster.acknowledgments)
+                .sum(Map.of(FakeCluster.ROSTER.key(), command));
+    }
+
+    private KindRosterClient client(String acknowledge) {
+        DispatchProperties properties =
+                TestSettings.of("dispatch.store.acknowledge=" + acknowledge, "dispatch.store.file=unused");
+        return new KindRosterClient(cluster.rosters, cluster.instances, properties, cluster::nanos, cluster::park);
+    }
+
+    private void assertFails(String acknowledge, String message) {
+        assertThatThrownBy(() -> enlist(acknowledge))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessageStartingWith(message);
+    }
+
+    private void at(long millis, Runnable event) {
+        cluster.duringWait = () -> {
+            if (cluster.millis >= millis) {
+                cluster.duringWait = () -> {};
+                event.run();
+            }
+        };
+    }
+
+    private void load(long id) {
+        cluster.entry.setValue(WorkerRoster.stored(Mark.NONE, id));
+        save();
+    }
+
+    private void save(RejectedWorker... rejections) {
+        RosterCheckpoint saved =
+                Objects.requireNonNull(new SaveCommand.TakeCheckpoint(List.of(rejections)).run(cluster.roster()));
+        cluster.roster().compare(saved.from(), saved.to(), 0);
+        cluster.acknowledgments.receive(saved.acknowledgments());
+    }
+}

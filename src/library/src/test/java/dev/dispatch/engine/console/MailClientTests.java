@@ -1,0 +1,101 @@
+package dev.dispatch.engine.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.MessageSelection;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.grid.registry.LocatedWorker;
+import dev.dispatch.grid.registry.RosterAccess;
+import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class MailClientTests {
+    private static final int LIMIT = 10;
+
+    private final WorkerRoster roster = new WorkerRoster();
+    private final MailClient client = new MailClient(new RepeatingAccess(), ids -> Map.of(), 3);
+    private Runnable betweenCopies = () -> {};
+
+    @Test
+    void lettersThatDieAgainDuringABulkRetryAreRetriedOnce() {
+        int names = 7;
+        for (int number = 0; number < 2 * names; number++) {
+            roster.messages().forward(message("W" + number % names), null, KeyCheck.NONE, LIMIT, 1);
+        }
+        betweenCopies =
+                () -> roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), System.currentTimeMillis());
+
+        MailClient.Outcome outcome = client.retry(
+                MessageSelection.deadLetters(WorkerSelection.matching("")), name -> Optional.of(worker(name)), LIMIT);
+
+        assertThat(outcome).isEqualTo(new MailClient.Outcome(2 * names, 0));
+        assertThat(roster.mailOperations().deadLetters()).hasSize(2 * names);
+    }
+
+    @Test
+    void workerThatAMessageHasCreatedEndsWhenAllItsMessagesAreDiscarded() {
+        Message first = message("Ada");
+        roster.messages().send(first, worker("Ada"), KeyCheck.NONE, LIMIT, 1);
+        roster.messages().send(message("Ada"), worker("Ada"), KeyCheck.NONE, LIMIT, 1);
+        MessageSelection mailbox = MessageSelection.waiting(List.of("Ada"));
+
+        assertThat(client.discard(mailbox.withIds(Set.of(first.id()))).messages())
+                .isOne();
+        assertThat(roster.size()).isOne();
+
+        assertThat(client.discard(mailbox).messages()).isOne();
+        assertThat(roster.size()).isZero();
+    }
+
+    private static Message message(String name) {
+        return new Message(UUID.randomUUID(), name, "Deposit", new byte[1], null, 1, null, null);
+    }
+
+    private static NewWorker worker(String name) {
+        return new NewWorker(name, new byte[0], Deadline.planned(1, 1));
+    }
+
+    /** Delivers each command twice, as after a lost answer. */
+    private final class RepeatingAccess implements RosterAccess {
+        @Override
+        public Set<Integer> keys() {
+            return Set.of(0);
+        }
+
+        @Override
+        public int key(String name) {
+            return 0;
+        }
+
+        @Override
+        public int sum(Map<Integer, ? extends RosterCommand<Integer>> commands) {
+            RosterCommand<Integer> command = Objects.requireNonNull(commands.get(0));
+            command.run(roster);
+            betweenCopies.run();
+            return command.run(roster);
+        }
+
+        @Override
+        public <R> Map<Integer, R> query(Set<Integer> keys, RosterQuery<R> query) {
+            return Map.of(0, query.run(roster));
+        }
+
+        @Override
+        public LocatedWorker locate(WorkerSnapshot worker) {
+            throw new UnsupportedOperationException();
+        }
+    }
+}

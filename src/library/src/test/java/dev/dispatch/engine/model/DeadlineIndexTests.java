@@ -1,0 +1,64 @@
+package dev.dispatch.engine.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.testing.Slow;
+import java.util.Comparator;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+@Slow
+class DeadlineIndexTests {
+    private final EntryColumns workers = new EntryColumns(dueAt -> {});
+
+    @Test
+    void firstSlotIsThatOfAScanWhileWorkersComeChangeAndGo() {
+        SplittableRandom random = new SplittableRandom(47);
+        for (int step = 0; step < 20_000; step++) {
+            boolean grows = step / 1_000 % 2 == 0;
+            long at = random.nextInt(40); // many are equal
+            WorkerEntry entry = new WorkerEntry(new byte[0], Deadline.planned(at, 1), 0);
+            int choice = random.nextInt(10);
+            if (workers.size() == 0 || choice < (grows ? 5 : 1)) {
+                workers.add(new WorkerSnapshot("worker " + step, entry, 0, 0, at, 0, null));
+            } else if (choice < 7) {
+                workers.remove(random.nextInt(workers.size()));
+            } else {
+                int slot = random.nextInt(workers.size());
+                workers.nextTurnAt[slot] = at;
+                EntryBuilder changed = new EntryBuilder(entry);
+                changed.paused = choice == 7;
+                changed.holds = TurnHolds.NONE.forUpdate(choice == 8 ? at + 5 : 0);
+                workers.set(slot, changed.build());
+            }
+            assertFirst(-1);
+            if (workers.deadlines.earliest() != Roster.NEVER) {
+                int first = workers.deadlines.first();
+                workers.deadlines.skip(first);
+                assertFirst(first);
+                workers.deadlines.restoreSkipped();
+            }
+        }
+    }
+
+    private void assertFirst(int skipped) {
+        IntStream.range(0, workers.size())
+                .filter(slot -> slot != skipped && !workers.entry(slot).paused())
+                .boxed()
+                .min(Comparator.<Integer>comparingLong(this::dueAt).thenComparing(slot -> slot))
+                .ifPresentOrElse(
+                        slot -> {
+                            assertThat(workers.deadlines.first()).isEqualTo(slot);
+                            assertThat(workers.deadlines.earliest()).isEqualTo(dueAt(slot));
+                        },
+                        () -> assertThat(workers.deadlines.earliest()).isEqualTo(Roster.NEVER));
+    }
+
+    private long dueAt(int slot) {
+        return Math.max(workers.nextTurnAt[slot], workers.entry(slot).heldUntil());
+    }
+}

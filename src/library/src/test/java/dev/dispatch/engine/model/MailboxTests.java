@@ -1,0 +1,417 @@
+package dev.dispatch.engine.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.TurnResult.Outcome;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What must hold for messages when saves are late or rejected, processes crash, and the sides of a split merge. */
+class MailboxTests {
+
+    private static final Deadline NEVER = Deadline.planned(Roster.NEVER, 1);
+    private static final NewWorker ADA = new NewWorker("Ada", new byte[0], NEVER);
+
+    private WorkerRoster roster = new WorkerRoster();
+    private UUID process = UUID.randomUUID();
+    private long now = 1_000;
+    private long nextToken = 1;
+
+    private void useStore() {
+        roster = WorkerRoster.stored(Mark.NONE, 7);
+        commit(checkpoint());
+    }
+
+    private RosterCheckpoint checkpoint() {
+        return Objects.requireNonNull(roster.checkpoint());
+    }
+
+    private void commit(RosterCheckpoint checkpoint) {
+        assertThat(roster.compare(checkpoint.from(), checkpoint.to(), 0)).isEqualTo(SaveLog.Comparison.PASSED);
+    }
+
+    private WorkerRoster copy() {
+        return WorkerRoster.of(roster.snapshot(), roster.extras());
+    }
+
+    private int send(String text) {
+        return send(text, null);
+    }
+
+    /** The text is also the idempotency key. */
+    private int send(String text, Message.@Nullable Caller caller) {
+        return roster.messages()
+                .send(
+                        new Message(UUID.randomUUID(), "Ada", text, new byte[0], text, now, null, caller),
+                        ADA,
+                        KeyCheck.NONE,
+                        10,
+                        now)
+                .ordinal();
+    }
+
+    private List<WorkerSnapshot> exchange(int limit, TurnResult... results) {
+        Exchange.Request request = new Exchange.Request(Set.of(process), false, limit, true, false, true, false);
+        Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
+        nextToken += 2;
+        return roster.exchange(new Exchange(
+                        here, process, "", request, nextToken, TurnResults.of(List.of(results)), new long[0], 0))
+                .due();
+    }
+
+    private WorkerEntry begin() {
+        return WorkerEntry.of(exchange(1).get(0));
+    }
+
+    /** Ends an attempt. A success appends the message to the state, and has a follow-up. */
+    private void end(WorkerEntry entry, Outcome outcome) {
+        WorkerEntry.Attempt attempt = entry.runningAttempt();
+        String text = Objects.requireNonNull(attempt.message()).message().type();
+        OutboxRow row = new OutboxRow(0, new RosterId("others", 0), OutboxRow.Operation.RUN, now, "Bob", null);
+        TurnEffects effects = new TurnEffects(
+                List.of(new FollowUp(UUID.randomUUID(), "Ada", row)), new UsedKey("Ada", text, now + 60_000), null);
+        byte[] state = (new String(entry.state(), UTF_8) + text).getBytes(UTF_8);
+        boolean isSuccess = outcome == Outcome.COMPLETED;
+        exchange(
+                0,
+                new TurnResult(
+                        "Ada",
+                        attempt.token(),
+                        attempt.turnKey(),
+                        isSuccess ? state : null,
+                        NEVER,
+                        "",
+                        outcome,
+                        0,
+                        null,
+                        0,
+                        isSuccess ? effects : null));
+    }
+
+    private void completeWithoutEffects(WorkerEntry entry) {
+        WorkerEntry.Attempt attempt = entry.runningAttempt();
+        exchange(
+                0,
+                new TurnResult(
+                        "Ada",
+                        attempt.token(),
+                        attempt.turnKey(),
+                        entry.state(),
+                        NEVER,
+                        "",
+                        Outcome.COMPLETED,
+                        0,
+                        null,
+                        0,
+                        null));
+    }
+
+    private void handle() {
+        end(begin(), Outcome.COMPLETED);
+    }
+
+    private Stream<String> waiting() {
+        return roster.mailOperations().mailbox("Ada").stream()
+                .map(each -> each.message().type());
+    }
+
+    private Stream<String> deadLetters() {
+        return roster.mailOperations().deadLetters().map(each -> each.message().type());
+    }
+
+    @Test
+    void messageWaitsOnlyForItsOwnSave() {
+        useStore();
+        roster.runAwaited(() -> send("a"));
+        RosterCheckpoint first = checkpoint();
+        roster.runAwaited(() -> send("b"));
+        assertThat(exchange(1)).isEmpty();
+
+        commit(first);
+        handle();
+
+        assertThat(exchange(1)).isEmpty();
+        assertThat(waiting()).containsExactly("b");
+    }
+
+    @Test
+    void removalIsSavedOnlyIfACheckpointHasHadTheMessage() {
+        useStore();
+        send("a");
+        UUID seen = checkpoint().mail().messages().get(0).id();
+        send("b");
+        handle();
+        handle();
+
+        CheckpointMail mail = checkpoint().mail();
+
+        assertThat(mail.messages()).isEmpty();
+        assertThat(mail.removed()).containsExactly(new RemovedMessage("Ada", seen));
+    }
+
+    @Test
+    void keyLeavesTheHeapWhenItIsStored() {
+        useStore();
+        send("a");
+        handle();
+        send("a");
+        assertThat(begin().runningAttempt().isRepeat()).isTrue();
+
+        commit(checkpoint());
+
+        assertThat(begin().runningAttempt().isRepeat()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void followUpOfARejectedWorkerIsSavedOnce(boolean earlierSaveCommitsLate) {
+        useStore();
+        send("a");
+        handle();
+        RosterCheckpoint earlier = checkpoint();
+        roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
+        RosterCheckpoint without = checkpoint();
+        assertThat(without.mail()).isEqualTo(CheckpointMail.NONE);
+        roster = copy();
+
+        commit(earlierSaveCommitsLate ? earlier : without);
+        roster.saveLog().retryRejected(roster);
+
+        assertThat(checkpoint().mail().followUps()).hasSize(earlierSaveCommitsLate ? 0 : 1);
+    }
+
+    @Test
+    void rowOfAHandledMessageStaysInTheOutboxWhileItsWorkerIsRejected() {
+        useStore();
+        OutboxReceipt row = new OutboxReceipt("Ada", 1, now);
+        roster.outbox().applyMessage(row, roster.saveLog().storedMark(), () -> send("a") > 0, false, now);
+        completeWithoutEffects(begin());
+
+        roster.saveLog().reject(List.of(new RejectedWorker("Ada", "too long")));
+        RosterCheckpoint without = checkpoint();
+        commit(without);
+        roster.saveLog().retryRejected(roster);
+
+        assertThat(without.receipts()).isEmpty();
+        assertThat(checkpoint().receipts()).containsExactly(row);
+    }
+
+    @Test
+    void conflictingUpdateDoesNotHoldAnOverdueMessage() {
+        long enlistedAt = now;
+        send("a");
+        now += 5_000;
+
+        roster.update(UUID.randomUUID(), "Ada", enlistedAt, -1, new byte[0], false, NEVER, now);
+
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
+    void messageThatCrashesThreeInstancesBecomesADeadLetter() {
+        send("poison");
+        send("b");
+        for (int crash = 0; crash < 3; crash++) {
+            begin();
+            process = UUID.randomUUID();
+            exchange(0);
+            now += 10_000;
+        }
+
+        handle();
+
+        assertThat(deadLetters()).containsExactly("poison");
+        assertThat(waiting()).isEmpty();
+    }
+
+    @Test
+    void messageDoesNotWaitForTheClockOfAFormerOwner() {
+        roster.setTime(now + 3_600_000, now);
+        now += 3_600_000;
+        send("a");
+        now -= 3_600_000;
+
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
+    void storedRetryDoesNotWaitForTheClockOfAFormerOwner() {
+        long ahead = now + 3_600_000;
+        Message message = new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null);
+        roster.restore(
+                new WorkerSnapshot("Ada", new WorkerEntry(new byte[0], NEVER, ahead), 1, 0, Roster.NEVER, 0, null));
+        roster.messages()
+                .restore(new Envelope(message, 1, Envelope.Status.WAITING, ahead).failed("No", ahead + 500, ahead));
+
+        roster.finishLoad(false, now);
+
+        assertThat(exchange(1)).isEmpty();
+        now += 500;
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
+    void holdKeepsItsLengthWhenTheClockStepsBack() {
+        long ahead = now + 3_600_000;
+        roster.setTime(ahead, now);
+        roster.messages()
+                .send(
+                        new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, ahead, null, null),
+                        ADA,
+                        KeyCheck.NONE,
+                        10,
+                        ahead);
+        roster.update(UUID.randomUUID(), "Ada", ahead, -1, new byte[0], false, NEVER, ahead);
+
+        assertThat(exchange(1)).isEmpty();
+        now += 1_000;
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
+    void runDuringAMessageMakesTheTurnDue() {
+        send("a");
+        WorkerEntry running = begin();
+        roster.control(UUID.randomUUID(), WorkerSelection.matching(""), WorkerRoster.Control.RUN, now);
+        end(running, Outcome.COMPLETED);
+
+        assertThat(begin().isReceiving()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void workerThatARepeatHasCreatedStaysOnlyIfACallerEnlistsIt(boolean enlists) {
+        send("a");
+        WorkerEntry running = begin();
+        if (enlists) {
+            roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
+        }
+
+        end(running, Outcome.DUPLICATE);
+
+        assertThat(roster.size()).isEqualTo(enlists ? 1 : 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void failedCallBecomesADeadLetterUnlessItsCallerClaimsIt(boolean claims) {
+        send("a", new Message.Caller(process, 1));
+        WorkerEntry running = begin();
+        end(running, Outcome.GAVE_UP);
+        assertThat(deadLetters()).isEmpty();
+        if (claims) {
+            roster.messages()
+                    .claim(
+                            Objects.requireNonNull(running.runningAttempt().message())
+                                    .id(),
+                            running.runningAttempt().token());
+        }
+
+        now += 60_000;
+        exchange(0);
+
+        assertThat(deadLetters()).hasSize(claims ? 0 : 1);
+    }
+
+    @Test
+    void mergeKeepsTheMessagesOfBothSidesIfNeitherHasChangedTheWorker() {
+        send("a");
+        WorkerRoster other = copy();
+        send("b");
+        WorkerRoster one = roster;
+        roster = other;
+        send("c");
+
+        roster = Roster.merge(one, other);
+
+        assertThat(waiting()).containsExactlyInAnyOrder("a", "b", "c").startsWith("a");
+    }
+
+    @Test
+    void repeatedRowOfTheOutboxAddsNoSecondCopyOfAMessage() {
+        send("a");
+        send("b");
+        end(begin(), Outcome.GAVE_UP);
+
+        roster.extras()
+                .mail()
+                .messages()
+                .forEach(each -> roster.messages().forward(each.message(), ADA, KeyCheck.NONE, 10, now));
+
+        assertThat(waiting()).containsExactly("b");
+        assertThat(deadLetters()).containsExactly("a");
+    }
+
+    @Test
+    void storedMessageIsDeletedAlthoughItHasArrivedAgain() {
+        useStore();
+        send("a");
+        RosterCheckpoint first = checkpoint();
+        commit(first);
+        handle();
+
+        roster.messages().forward(first.mail().messages().get(0).message(), ADA, KeyCheck.NONE, 10, now);
+        end(begin(), Outcome.DUPLICATE);
+
+        assertThat(checkpoint().mail().removed()).hasSize(1);
+    }
+
+    @Test
+    void mergeDoesNotHandleAMessageAgain() {
+        send("a");
+        send("b");
+        WorkerRoster other = copy();
+        handle();
+
+        roster = Roster.merge(other, roster);
+
+        assertThat(waiting()).containsExactly("b");
+        assertThat(deadLetters()).containsExactly("a");
+    }
+
+    @Test
+    void deadLetterFromBeforeTheFirstExchangeIsReportedOnce() {
+        send("a");
+        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
+        roster = copy();
+
+        assertThat(roster.messages().takeNews(now).deadLetters()).hasSize(1);
+        assertThat(roster.messages().takeNews(now).deadLetters()).isEmpty();
+    }
+
+    @Test
+    void bulkActionSparesAnOldMessageThatArrivesLate() {
+        roster.messages()
+                .forward(
+                        new Message(UUID.randomUUID(), "Ada", "a", new byte[0], null, now - 500, null, null),
+                        ADA,
+                        KeyCheck.NONE,
+                        10,
+                        now);
+
+        assertThat(roster.mailOperations().mailbox("Ada"))
+                .map(MessageSelection::timeOf)
+                .containsExactly(now);
+    }
+}

@@ -1,0 +1,176 @@
+package dev.dispatch.engine.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.TurnResult.Outcome;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster.Control;
+import dev.dispatch.engine.model.WorkerRoster.Count;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.MailCount;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The running totals of a roster must equal what a scan of all its workers finds. */
+class RosterCountTests {
+
+    private static final UUID PROCESS = new UUID(0, 1);
+    private static final List<String> NAMES =
+            IntStream.rangeClosed(1, 30).mapToObj("w"::repeat).toList();
+    private static final List<Outcome> OUTCOMES =
+            List.of(Outcome.COMPLETED, Outcome.COMPLETED, Outcome.FAILED, Outcome.GAVE_UP, Outcome.FINISHED);
+
+    private final Random random = new Random();
+    private WorkerRoster roster = new WorkerRoster();
+    private WorkerRoster otherSide = new WorkerRoster();
+    private List<WorkerSnapshot> running = List.of();
+    private long now = 1_000_000;
+    private long nextToken;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void countsEqualAFullScanAfterEachOperation(long seed) {
+        random.setSeed(seed);
+        Count sum = Count.NONE;
+
+        for (int step = 0; step < 1_500; step++) {
+            now += random.nextInt(500);
+            changeAtRandom();
+
+            assertThat(roster.count()).as("step %d", step).isEqualTo(scan());
+            sum = sum.plus(roster.count());
+        }
+
+        assertThat(List.of(
+                        sum.failing(),
+                        sum.paused(),
+                        sum.gaveUp(),
+                        sum.mail().waiting(),
+                        sum.mail().deadLetters()))
+                .doesNotContain(0L);
+    }
+
+    private void changeAtRandom() {
+        UUID id = new UUID(random.nextLong(), random.nextLong());
+        String name = oneOf(NAMES);
+        NewWorker worker = new NewWorker(name, state(), deadline());
+        WorkerSelection selection =
+                random.nextInt(30) == 0 ? WorkerSelection.matching("") : WorkerSelection.named(List.of(name));
+        switch (random.nextInt(16)) {
+            case 0, 1 -> roster.enlist(id, NewWorkers.of(List.of(worker)), now);
+            case 2 -> roster.terminate(id, selection, now);
+            case 3, 4 -> roster.control(id, selection, oneOf(List.of(Control.values())), now);
+            case 5, 6, 7 -> roster.messages().send(message(id, name), worker, KeyCheck.NONE, 5, now);
+            case 8 ->
+                roster.mailOperations()
+                        .deadLetters()
+                        .findFirst()
+                        .ifPresent(dead -> roster.mailOperations().retry(dead.message(), null, 5, now));
+            case 9 -> {
+                otherSide = roster;
+                roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+            }
+            case 10 -> roster = (WorkerRoster) otherSide.mergedWith(roster);
+            default -> exchange();
+        }
+    }
+
+    /** Messages do not arrive in the order of their times, and some have the same time. */
+    private Message message(UUID id, String name) {
+        long sentAt = (now / 1_000 - random.nextInt(5)) * 1_000;
+        return new Message(
+                id,
+                name,
+                "",
+                state(),
+                null,
+                sentAt,
+                null,
+                random.nextBoolean() ? null : new Message.Caller(PROCESS, now));
+    }
+
+    private void exchange() {
+        Exchange.Request request = new Exchange.Request(Set.of(PROCESS), false, 3, true, false, false, false);
+        Placement here = new Placement(PROCESS, "", Instant.ofEpochMilli(now));
+        TurnResults results = TurnResults.of(running.stream().map(this::result).toList());
+        nextToken += 4;
+        running = roster.exchange(new Exchange(here, PROCESS, "", request, nextToken, results, new long[0], 0))
+                .due();
+    }
+
+    private TurnResult result(WorkerSnapshot worker) {
+        WorkerEntry.Attempt attempt = WorkerEntry.of(worker).runningAttempt();
+        Outcome outcome = oneOf(OUTCOMES);
+        boolean fails = outcome == Outcome.FAILED || outcome == Outcome.GAVE_UP;
+        return new TurnResult(
+                worker.name(),
+                attempt.token(),
+                attempt.turnKey(),
+                fails ? null : state(),
+                deadline(),
+                fails ? oneOf(NAMES) : "",
+                outcome,
+                0,
+                null,
+                0,
+                null);
+    }
+
+    private Count scan() {
+        List<WorkerEntry> entries = List.of(roster.extras().entries());
+        long bytes = roster.bookkeepingBytes() + roster.messages().heapBytes();
+        for (WorkerSnapshot worker : roster.living()) {
+            bytes += heapBytes(worker) + (WorkerEntry.of(worker).failure() == null ? 0 : RosterStatistics.DETAIL_BYTES);
+        }
+        for (WorkerSnapshot ended : roster.recentlyEnded("")) {
+            bytes += heapBytes(ended) + RosterStatistics.DETAIL_BYTES;
+        }
+        return new Count(
+                entries.size(),
+                entries.stream().filter(WorkerEntry::isFailing).count(),
+                entries.stream().filter(WorkerEntry::paused).count(),
+                entries.stream().filter(WorkerEntry::hasGivenUp).count(),
+                scanMail(),
+                bytes);
+    }
+
+    private static long heapBytes(WorkerSnapshot worker) {
+        WorkerEntry entry = WorkerEntry.of(worker);
+        return WorkerRoster.heapBytes(worker.name(), entry.state())
+                + (entry.failure() == null ? 0 : entry.failure().message().length())
+                + (long) History.LINE_BYTES * Math.max(0, History.length(entry.history()) - 1);
+    }
+
+    private MailCount scanMail() {
+        MailOperations mail = roster.mailOperations();
+        return NAMES.stream()
+                .map(mail::mailbox)
+                .filter(mailbox -> !mailbox.isEmpty())
+                .map(mailbox -> new MailCount(
+                        mailbox.size(), mailbox.iterator().next().message().sentAt(), 0))
+                .reduce(new MailCount(0, Long.MAX_VALUE, mail.deadLetters().count()), MailCount::plus);
+    }
+
+    private byte[] state() {
+        return new byte[random.nextInt(20)];
+    }
+
+    private Deadline deadline() {
+        return Deadline.planned(now + random.nextInt(5_000), 1);
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,26 @@
+package dev.dispatch.engine.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import org.junit.jupiter.api.Test;
+
+class WorkerLifecycleTests {
+    private final EntryColumns workers = new EntryColumns(dueAt -> {});
+    private final WorkerLifecycle lifecycle = new WorkerLifecycle(
+            new WorkerRoster(), workers, new ChangeTracker(workers, null), new VersionClock(), new CallerTraces());
+
+    @Test
+    void eventThatThePhaseDoesNotAllowChangesNothing() {
+        NewWorker ada = new NewWorker("Ada", new byte[0], WorkerEntry.Deadline.planned(1_000, 1));
+        workers.add(lifecycle.enlist(ada, 1, 1));
+        lifecycle.pause(0, workers.entry(0), 2);
+        WorkerSnapshot paused = workers.asStored(0);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> lifecycle.runNow(0, workers.entry(0), 3))
+                .withMessageStartingWith("RUN_NOW cannot lead from PAUSED");
+        assertThat(workers.asStored(0)).isEqualTo(paused);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.dispatch.engine.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerLookupResult;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Merges of workers whose turns run once give the same roster at each replica. */
+class WorkerMergeTests {
+    private static final long NOW = 1_000;
+
+    private static WorkerRoster withAda() {
+        WorkerRoster roster = new WorkerRoster();
+        roster.enlist(
+                new UUID(0, 1),
+                NewWorkers.of(List.of(new NewWorker("Ada", new byte[] {1}, Deadline.planned(NOW, 1)))),
+                NOW);
+        return roster;
+    }
+
+    @Test
+    void orderOfAMergeIsIrrelevantAtEqualVersions() {
+        WorkerRoster held = withAda();
+        held.update(new UUID(0, 2), "Ada", NOW, 0, new byte[0], false, Deadline.planned(NOW, 1), NOW); // is outdated
+
+        assertThat(Roster.merge(held, withAda()).nextDueAt())
+                .isEqualTo(Roster.merge(withAda(), held).nextDueAt());
+    }
+
+    private static WorkerRoster withoutAda() {
+        return terminated(withAda());
+    }
+
+    private static WorkerRoster terminated(WorkerRoster roster) {
+        roster.terminate(new UUID(0, 2), WorkerSelection.named(List.of("Ada")), NOW);
+        return roster;
+    }
+
+    private static String ada(Roster roster) {
+        WorkerSnapshot ada = roster.find("Ada");
+        return ada == null ? "gone" : WorkerEntry.of(ada).paused() ? "paused" : "running";
+    }
+
+    private static List<String> adaInBothOrders(WorkerRoster a, WorkerRoster b) {
+        return List.of(ada(Roster.merge(a, b)), ada(Roster.merge(b, a)));
+    }
+
+    private static WorkerRoster copy(WorkerRoster roster) {
+        return WorkerRoster.of(roster.snapshot(), roster.extras());
+    }
+
+    private static void enlist(WorkerRoster roster, Stream<String> names, long now) {
+        List<NewWorker> workers = names.map(name -> new NewWorker(name, new byte[] {1}, Deadline.planned(now, 1)))
+                .toList();
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(workers), now);
+    }
+
+    private static Stream<String> names(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(number -> prefix + number);
+    }
+
+    @Test
+    void latestEndsOfAFullRosterRemoveTheirWorkersAndNoOthers() {
+        long now = Instant.parse("2027-03-01T00:00:00.001Z").toEpochMilli();
+        WorkerRoster side = new WorkerRoster();
+        enlist(side, names("old ", 40_000), now);
+        side.terminate(UUID.randomUUID(), WorkerSelection.matching("old"), now);
+        enlist(side, Stream.concat(names("ends ", 32_768), names("stays ", 1_000)), now);
+        WorkerRoster other = copy(side);
+        side.terminate(UUID.randomUUID(), WorkerSelection.matching("ends"), now + 120_001);
+
+        assertThat(Roster.merge(other, copy(side)).names()).hasSize(1_000).allMatch(name -> name.startsWith("stays"));
+        assertThat(side.bookkeepingBytes()).isLessThanOrEqualTo(65_536 * 18 + 4 * 27); // with four commands
+    }
+
+    @Test
+    void namesakeThatEnlistsAfterAnEndSurvivesAMerge() {
+        WorkerRoster again = copy(withoutAda());
+        enlist(again, Stream.of("Ada"), NOW - 1); // by a clock that is behind
+
+        assertThat(adaInBothOrders(again, withoutAda())).containsOnly("running");
+    }
+
+    @Test
+    void tombstoneStaysForAnHourAndAtMostThreeMinutesMore() {
+        WorkerRoster side = withoutAda();
+        enlist(side, Stream.of("Bob"), NOW + 1_800_000);
+        side.terminate(UUID.randomUUID(), WorkerSelection.matching("Bob"), NOW + 3_600_000);
+        assertThat(adaInBothOrders(side, withAda())).containsOnly("gone");
+
+        enlist(side, Stream.of("Eve"), NOW + 3_780_000);
+
+        assertThat(side.lookUp("Ada")).isEqualTo(WorkerLookupResult.UNKNOWN);
+        assertThat(side.lookUp("Bob").tombstone()).returns(NOW + 1_800_000, Tombstone::enlistedAt);
+    }
+}

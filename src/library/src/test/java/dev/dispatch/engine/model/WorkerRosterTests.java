@@ -1,0 +1,830 @@
+package dev.dispatch.engine.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.Exchange.Answer;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster.Control;
+import dev.dispatch.engine.model.WorkerRoster.UpdateResult;
+import dev.dispatch.engine.model.history.Activity;
+import dev.dispatch.engine.model.history.History;
+import dev.dispatch.engine.model.history.RosterOverview;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.Tombstone;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What must hold when answers are lost, processes end and rosters move while turns run. */
+class WorkerRosterTests {
+    private static final UUID GOTHAM = new UUID(0, 1);
+    private static final UUID METROPOLIS = new UUID(0, 2);
+
+    private WorkerRoster roster = new WorkerRoster();
+    private Set<UUID> processes = Set.of(GOTHAM, METROPOLIS);
+    private boolean isOutnumbered;
+    private boolean takesSuspect = true;
+    private boolean awaitsStore;
+    private boolean awaitsCalls = true;
+    private long epoch;
+    private long now = 1_000;
+    private long nextToken = 1;
+    private final Map<Long, Long> turnKeys = new HashMap<>();
+    private final List<Object> heard = new ArrayList<>();
+    private final Exchange.Watcher watcher = new Exchange.Watcher() {
+        @Override
+        public void dueAt(long time) {
+            heard.add(time);
+        }
+
+        @Override
+        public void withdrawn(long token) {
+            heard.add("withdrawn");
+        }
+
+        @Override
+        public void replaced() {
+            heard.add("replaced");
+        }
+    };
+
+    private static byte[] state(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Deadline due(long at) {
+        return Deadline.planned(at, 1);
+    }
+
+    private void enlist(String... names) {
+        List<NewWorker> workers = Arrays.stream(names)
+                .map(name -> new NewWorker(name, state("new"), due(now)))
+                .toList();
+        assertThat(roster.enlist(UUID.randomUUID(), NewWorkers.of(workers), now))
+                .isEqualTo(names.length);
+    }
+
+    private Answer exchange(UUID process, int limit, List<TurnResult> results, long... running) {
+        Placement here = new Placement(process, "", Instant.ofEpochMilli(now));
+        Answer answer = roster.exchange(
+                new Exchange(
+                        here,
+                        process,
+                        "web-1",
+                        limit > 0
+                                ? new Exchange.Request(
+                                        processes, isOutnumbered, limit, takesSuspect, awaitsStore, awaitsCalls, false)
+                                : null,
+                        nextToken,
+                        TurnResults.of(results),
+                        running,
+                        epoch),
+                watcher);
+        nextToken += limit + 1;
+        for (WorkerSnapshot worker : answer.due()) {
+            turnKeys.put(token(worker), WorkerEntry.of(worker).runningAttempt().turnKey());
+        }
+        return answer;
+    }
+
+    /** The token of the only turn that a process gets. */
+    private long begin(UUID process) {
+        List<WorkerSnapshot> due = exchange(process, 10, List.of()).due();
+        assertThat(due).hasSize(1);
+        return token(due.get(0));
+    }
+
+    private static long token(WorkerSnapshot worker) {
+        return Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token();
+    }
+
+    private TurnResult result(
+            String name,
+            long token,
+            byte @Nullable [] state,
+            Deadline next,
+            String failure,
+            TurnResult.Outcome outcome,
+            int millis) {
+        return new TurnResult(
+                name, token, turnKeys.getOrDefault(token, 0L), state, next, failure, outcome, millis, null, 0, null);
+    }
+
+    private TurnResult success(String name, long token, String state, long next) {
+        return result(name, token, state(state), due(next), "", TurnResult.Outcome.COMPLETED, 7);
+    }
+
+    private WorkerEntry entry(String name) {
+        return (WorkerEntry) Objects.requireNonNull(roster.find(name)).state();
+    }
+
+    private String stateOf(String name) {
+        return new String(entry(name).state(), StandardCharsets.UTF_8);
+    }
+
+    private void enlistTraced(String name, String trace) {
+        roster.enlist(
+                UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(now), trace))), now);
+    }
+
+    private void enlistDueAt(String name, long at) {
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(new NewWorker(name, state("new"), due(at)))), now);
+    }
+
+    @Test
+    void historyHasEachAttemptAlsoInACopy() {
+        enlist("Ada");
+        exchange(
+                GOTHAM, 0, List.of(result("Ada", begin(GOTHAM), null, due(now), "down", TurnResult.Outcome.FAILED, 7)));
+        begin(GOTHAM);
+        processes = Set.of(METROPOLIS);
+        now += 100;
+        exchange(
+                METROPOLIS,
+                0,
+                List.of(result("Ada", begin(METROPOLIS), state("sent"), due(now), "", TurnResult.Outcome.FINISHED, 9)));
+
+        WorkerSnapshot ended = WorkerRoster.of(roster.snapshot(), roster.extras())
+                .recentlyEnded("ad")
+                .get(0);
+
+        assertThat(ended.cause()).isEqualTo(Tombstone.Cause.FALLEN);
+        assertThat(WorkerEntry.of(ended).state()).isEqualTo(state("sent"));
+        assertThat(History.write(WorkerEntry.of(ended).history()))
+                .isEqualTo(
+                        "1100\t9\tFINISHED\t1\tweb-1\t\t\n1000\t0\tLOST\t1\tweb-1\t\t\n1000\t7\tFAILED\t1\tweb-1\t\tdown");
+    }
+
+    @Test
+    void historiesAndEndsOfALargeRosterAreBounded() {
+        enlist(IntStream.range(0, 2_000).mapToObj(n -> "w" + n).toArray(String[]::new));
+        for (int round = 0; round < 12; round++) {
+            List<TurnResult> failures = exchange(GOTHAM, 2_000, List.of()).due().stream()
+                    .map(each -> result(each.name(), token(each), null, due(now), "down", TurnResult.Outcome.FAILED, 7))
+                    .toList();
+            exchange(GOTHAM, 0, failures);
+        }
+        assertThat(roster.living())
+                .allMatch(each -> History.length(WorkerEntry.of(each).history()) == 3);
+
+        roster.terminate(UUID.randomUUID(), WorkerSelection.matching(""), now);
+        assertThat(roster.recentlyEnded("")).hasSizeBetween(40, 100);
+    }
+
+    @Test
+    void backlogOfPastMinutesOutlastsACommand() {
+        enlist("Ada", "Bob", "Cid");
+        now = 150_000;
+        List<Activity.Minute> before =
+                RosterOverview.minutes(List.of(roster.overview(now)), now).subList(0, 59);
+
+        roster.control(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), WorkerRoster.Control.RUN, now);
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
+        roster.update(UUID.randomUUID(), "Cid", 1_000, entry("Cid").revision(), state("x"), false, due(now), now);
+
+        assertThat(roster.overview(now).overdue()).isZero();
+        assertThat(RosterOverview.minutes(List.of(roster.overview(now)), now)).containsAll(before);
+    }
+
+    @Test
+    void backlogAndLatenessShowInTheMinutesInWhichNoTurnCouldBegin() {
+        enlist("Ada", "Bob", "Cid");
+        now = 150_000;
+        WorkerSnapshot first = exchange(GOTHAM, 1, List.of()).due().get(0);
+        exchange(GOTHAM, 0, List.of(success(first.name(), token(first), "done", Roster.NEVER)));
+
+        for (int look = 0; look < 2; look++) { // a look changes nothing
+            assertThat(RosterOverview.minutes(List.of(roster.overview(now)), now)
+                            .subList(56, 60))
+                    .containsExactly(
+                            new Activity.Minute(Instant.ofEpochSecond(-60), 0, 0, 0, 0),
+                            new Activity.Minute(Instant.ofEpochSecond(0), 0, 0, 59_000, 3),
+                            new Activity.Minute(Instant.ofEpochSecond(60), 0, 0, 119_000, 3),
+                            new Activity.Minute(Instant.ofEpochSecond(120), 1, 0, 149_000, 2));
+        }
+        assertThat(roster.overview(now).overdue()).isEqualTo(2);
+        now += 3_600_000;
+        assertThat(RosterOverview.minutes(List.of(roster.overview(now)), now))
+                .allMatch(minute -> minute.turns() == 0 && minute.backlog() == 2);
+    }
+
+    @Test
+    void homeHearsOfEachDeadlineThatIsEarlierThanItKnows() {
+        enlistDueAt("Ada", 5_000);
+        exchange(GOTHAM, 10, List.of());
+
+        enlistDueAt("Bob", 6_000);
+        enlistDueAt("Cyd", 4_000);
+        enlistDueAt("Dan", 4_000);
+        roster.control(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), WorkerRoster.Control.RUN, now);
+
+        assertThat(heard).containsExactly(4_000L, now);
+    }
+
+    @Test
+    void copyOrMergedRosterIsNotServedUntilTheNextExchange() {
+        exchange(GOTHAM, 10, List.of());
+        assertThat(roster.isServedBy(GOTHAM)).isTrue();
+        WorkerRoster copy = WorkerRoster.of(roster.snapshot(), roster.extras());
+        assertThat(copy.isServedBy(GOTHAM)).isFalse();
+
+        roster = Roster.merge(roster, copy);
+
+        assertThat(heard).containsExactly("replaced");
+        assertThat(roster.isServedBy(GOTHAM)).isFalse();
+    }
+
+    @Test
+    void saveWakesTheHomeIfATurnWaitsForIt() {
+        load();
+        awaitsStore = true;
+        enlist("Ada");
+        assertThat(exchange(GOTHAM, 10, List.of()).awaitsSave()).isTrue();
+
+        save();
+
+        assertThat(heard).containsExactly(now);
+    }
+
+    @Test
+    void backlogBeginsWithTheOldestDeadlines() {
+        IntStream.of(700, 300, 2_000, 500, 100).forEach(at -> enlistDueAt("At " + at, at));
+
+        Answer answer = exchange(GOTHAM, 2, List.of());
+
+        assertThat(answer.due()).extracting(WorkerSnapshot::name).containsExactly("At 100", "At 300");
+        assertThat(answer.nextTurnAt()).isEqualTo(500);
+    }
+
+    @Test
+    void conflictingUpdatesHoldADueTurnForTwoSecondsAtMost() {
+        enlist("Ada");
+        long enlistedAt = now;
+        for (; now <= enlistedAt + 2_100; now += 100) {
+            roster.update(UUID.randomUUID(), "Ada", enlistedAt, -1, state("late"), false, due(now), now);
+        }
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).hasSize(1);
+    }
+
+    @Test
+    void eachAttemptOfTheFirstTurnGetsTheTraceAndNoLaterOne() {
+        enlistTraced("Ada", "first");
+        enlistTraced("Ada", "of a taken name");
+        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+
+        long token = begin(GOTHAM);
+        assertThat(entry("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
+        exchange(GOTHAM, 0, List.of(result("Ada", token, null, due(now), "down", TurnResult.Outcome.FAILED, 7)));
+        token = begin(GOTHAM);
+        assertThat(entry("Ada").attempt()).returns("first", WorkerEntry.Attempt::trace);
+        exchange(GOTHAM, 0, List.of(success("Ada", token, "done", now)));
+        begin(GOTHAM);
+
+        assertThat(entry("Ada").attempt()).returns(null, WorkerEntry.Attempt::trace);
+        assertThat(roster.extras().traces()).isEmpty();
+    }
+
+    @Test
+    void loadedWorkerWaitsForItsLastRowOfTheOutboxHoweverLateTurnsBegin() {
+        load();
+        enlist("Ada");
+        roster.holdForOutbox("Ada");
+        now += 3_600_000;
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        assertThat(roster.applyOutboxRow(
+                        new OutboxReceipt("Ada", 1, 0), roster.saveLog().storedMark(), () -> true, true, now))
+                .isTrue();
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        assertThat(roster.applyOutboxRow(
+                        new OutboxReceipt("Ada", 2, 0), roster.saveLog().storedMark(), () -> true, false, now))
+                .isTrue();
+        begin(GOTHAM);
+    }
+
+    @Test
+    void rowThatWasReadBeforeItsDeletionIsNotAppliedAgain() {
+        load();
+        exchange(GOTHAM, 10, List.of());
+        OutboxReceipt row = new OutboxReceipt("Ada", 1, 0);
+        AtomicInteger applied = new AtomicInteger();
+        Mark read = roster.saveLog().storedMark();
+        Runnable apply = () -> roster.applyOutboxRow(row, read, () -> applied.incrementAndGet() > 0, false, now);
+
+        apply.run();
+        apply.run();
+        assertThat(roster.checkpoint()).returns(List.of(row), RosterCheckpoint::receipts);
+        save();
+        apply.run();
+
+        assertThat(roster.checkpoint()).isNull();
+        assertThat(applied).hasValue(1);
+    }
+
+    @Test
+    void traceEndsWithItsWorker() {
+        enlistTraced("Ada", "finishes");
+        exchange(GOTHAM, 0, List.of(result("Ada", begin(GOTHAM), null, due(now), "", TurnResult.Outcome.FINISHED, 7)));
+        enlistTraced("Bob", "is terminated");
+        assertThat(roster.extras().traces()).containsExactly("is terminated");
+
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Bob")), now);
+
+        assertThat(roster.extras().traces()).isEmpty();
+    }
+
+    @Test
+    void oneAttemptRunsAtATimeAndOnlyItsResultCounts() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        assertThat(exchange(GOTHAM, 10, List.of(), token).due()).isEmpty();
+
+        turnKeys.put(token + 7, entry("Ada").runningAttempt().turnKey()); // only the token is wrong
+        exchange(GOTHAM, 10, List.of(success("Ada", token + 7, "forged", Roster.NEVER)), token);
+        assertThat(stateOf("Ada")).isEqualTo("new");
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)));
+        exchange(GOTHAM, 10, List.of(success("Ada", token, "again", Roster.NEVER)));
+        assertThat(stateOf("Ada")).isEqualTo("done");
+        assertThat(roster.find("Ada")).returns(1, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void backupThatMissedAnUpdateRefusesTheResultOfTheOwnersTurn() {
+        enlist("Ada");
+        WorkerRoster backup = copy();
+        update("Ada", "updated");
+        long token = begin(GOTHAM);
+        TurnResult ofOwner = success("Ada", token, "done", Roster.NEVER);
+
+        roster = backup;
+        nextToken = token;
+        assertThat(begin(GOTHAM)).isEqualTo(token);
+        exchange(GOTHAM, 0, List.of(ofOwner));
+
+        assertThat(stateOf("Ada")).isEqualTo("new");
+        assertThat(roster.find("Ada")).returns(0, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void turnIsHandedOutAgainIfItsAnswerWasLost() {
+        enlist("Ada");
+        long lost = begin(GOTHAM);
+        long token = begin(GOTHAM);
+        assertThat(token).isNotEqualTo(lost);
+        assertThat(entry("Ada").crashes()).isZero();
+    }
+
+    @Test
+    void newHomeWaitsForTheProcessThatRunsATurn() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        assertThat(exchange(METROPOLIS, 10, List.of()).due()).isEmpty();
+        assertThat(exchange(GOTHAM, 0, List.of(success("Ada", token, "done", now)))
+                        .due())
+                .isEmpty();
+        assertThat(stateOf("Ada")).isEqualTo("done");
+        begin(METROPOLIS);
+    }
+
+    @Test
+    void turnOfALostProcessIsTakenByAnotherAndItsLateResultRefused() {
+        enlist("Ada");
+        long frozen = begin(GOTHAM);
+        processes = Set.of(METROPOLIS);
+        long token = begin(METROPOLIS);
+
+        processes = Set.of(GOTHAM, METROPOLIS);
+        Answer answer = exchange(GOTHAM, 0, List.of(), frozen);
+        assertThat(answer.revoked()).containsExactly(frozen);
+        exchange(GOTHAM, 0, List.of(success("Ada", frozen, "stale", now)));
+        exchange(METROPOLIS, 10, List.of(success("Ada", token, "done", Roster.NEVER)));
+        assertThat(stateOf("Ada")).isEqualTo("done");
+    }
+
+    @Test
+    void workerThatEndsThreeProcessesIsPaused() {
+        enlist("Killer");
+        for (int losses = 1; losses <= 3; losses++) {
+            UUID process = new UUID(1, losses);
+            processes = Set.of(process);
+            List<WorkerSnapshot> due = exchange(process, 10, List.of()).due();
+            if (due.isEmpty()) {
+                assertThat(losses).as("the third attempt comes later").isEqualTo(3);
+                now += 10_000;
+                due = exchange(process, 10, List.of()).due();
+            }
+            assertThat(WorkerEntry.of(due.get(0)).crashes()).isEqualTo(losses - 1);
+        }
+        processes = Set.of(GOTHAM);
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        now += 1_000_000;
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        assertThat(entry("Killer").paused()).isTrue();
+        assertThat(Objects.requireNonNull(entry("Killer").failure()).message())
+                .isEqualTo("Paused, as an instance ended or ran out of memory during this turn, 3 times in a row");
+
+        roster.control(UUID.randomUUID(), WorkerSelection.matching(""), Control.RESUME, now);
+        begin(GOTHAM);
+    }
+
+    @Test
+    void namesakeWaitsForTheTurnOfATerminatedWorker() {
+        enlist("Ada");
+        long old = begin(GOTHAM);
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+        enlist("Ada");
+        roster = WorkerRoster.of(roster.snapshot(), roster.extras());
+
+        Answer answer = exchange(GOTHAM, 10, List.of(), old);
+        assertThat(answer.due()).isEmpty();
+        assertThat(answer.revoked()).containsExactly(old);
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", old, "of the old one", now)))
+                        .due())
+                .hasSize(1);
+        assertThat(stateOf("Ada")).isEqualTo("new");
+    }
+
+    @Test
+    void updateComesBeforeTheNextTurn() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        UUID command = UUID.randomUUID();
+        WorkerRoster tasks = roster;
+        assertThat(tasks.update(
+                        UUID.randomUUID(),
+                        "Ada",
+                        1_000,
+                        entry("Ada").revision(),
+                        state("updated"),
+                        false,
+                        due(now),
+                        now))
+                .isEqualTo(UpdateResult.BUSY);
+        long before = entry("Ada").revision();
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
+                        .due())
+                .as("the update has a second")
+                .isEmpty();
+        assertThat(tasks.update(command, "Ada", 1_000, before, state("updated"), false, due(now), now))
+                .isEqualTo(UpdateResult.OUTDATED);
+        long version = entry("Ada").revision();
+        for (int repeated = 0; repeated < 2; repeated++) {
+            assertThat(tasks.update(command, "Ada", 1_000, version, state("updated"), false, due(now), now))
+                    .isEqualTo(UpdateResult.MADE);
+        }
+        assertThat(stateOf("Ada")).isEqualTo("updated");
+        begin(GOTHAM);
+    }
+
+    @Test
+    void duplicateOfARefusedUpdateIsRefusedAfterTheAttemptIsLost() {
+        enlist("Ada");
+        begin(GOTHAM);
+        UUID command = UUID.randomUUID();
+        long revision = entry("Ada").revision();
+        Function<UUID, UpdateResult> update =
+                id -> roster.update(id, "Ada", 1_000, revision, state("updated"), false, due(now), now);
+        assertThat(update.apply(command)).isEqualTo(UpdateResult.BUSY);
+
+        exchange(GOTHAM, 0, List.of());
+
+        assertThat(update.apply(command)).isEqualTo(UpdateResult.BUSY);
+        assertThat(update.apply(UUID.randomUUID())).isEqualTo(UpdateResult.MADE);
+    }
+
+    @Test
+    void updateOfAnotherStateWithTheSameVersionIsOutdated() {
+        enlist("Ada");
+        long ofOtherSide =
+                new WorkerEntry(state("other"), due(now), entry("Ada").version()).revision();
+        assertThat(roster.update(UUID.randomUUID(), "Ada", 1_000, ofOtherSide, state("updated"), false, due(now), now))
+                .isEqualTo(UpdateResult.OUTDATED);
+    }
+
+    @Test
+    void turnThatIsWantedDuringAnotherFollowsAtOnce() {
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        roster.control(UUID.randomUUID(), WorkerSelection.matching("ada"), Control.RUN, now);
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", Roster.NEVER)))
+                        .due())
+                .hasSize(1);
+    }
+
+    @Test
+    void oldestDeadlinesComeFirst() {
+        enlist("Late");
+        now += 10;
+        enlist("Later");
+        now -= 20;
+        enlist("Latest"); // by a clock that is behind
+        now += 100;
+        assertThat(exchange(GOTHAM, 2, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Latest", "Late");
+    }
+
+    @Test
+    void mergeKeepsTheLaterStateAndUsesNoNumberAgain() {
+        enlist("Ada", "Bob");
+        WorkerRoster other = WorkerRoster.of(roster.snapshot(), roster.extras());
+        WorkerRoster first = roster;
+        for (WorkerRoster side : List.of(first, other)) {
+            roster = side;
+            now += 1;
+            exchange(
+                    GOTHAM,
+                    0,
+                    exchange(GOTHAM, 10, List.of()).due().stream()
+                            .filter(due -> side == other || due.name().equals("Bob"))
+                            .map(due -> success(due.name(), token(due), "at " + now, Roster.NEVER))
+                            .toList());
+        }
+        for (WorkerRoster merged : List.of(Roster.merge(first, other), Roster.merge(other, first))) {
+            roster = Roster.merge(merged, other);
+            assertThat(stateOf("Ada")).isEqualTo("at 1002");
+            assertThat(stateOf("Bob")).isEqualTo("at 1002");
+            assertThat(Objects.requireNonNull(roster.find("Bob")).turns()).isEqualTo(1);
+        }
+    }
+
+    private void update(String name, String state) {
+        assertThat(roster.update(
+                        UUID.randomUUID(), name, 1_000, entry(name).revision(), state(state), false, due(now), now))
+                .isEqualTo(UpdateResult.MADE);
+    }
+
+    /** Takes the only due turn, and makes the next one due after a pause. */
+    private void takeTurn(String name, long pauseMillis) {
+        long token = begin(GOTHAM);
+        exchange(GOTHAM, 10, List.of(success(name, token, "at " + now, now + pauseMillis)));
+    }
+
+    private WorkerRoster copy() {
+        return WorkerRoster.of(roster.snapshot(), roster.extras());
+    }
+
+    private void load() {
+        roster = WorkerRoster.stored(Mark.NONE, 1);
+        save();
+    }
+
+    /** Returns how many workers were saved. */
+    private long save() {
+        RosterCheckpoint saved = roster.checkpoint();
+        if (saved == null) {
+            return 0;
+        }
+        roster.compare(saved.from(), saved.to(), epoch);
+        return saved.workers().size();
+    }
+
+    private void awaited(Runnable call) {
+        roster.runAwaited(() -> {
+            call.run();
+            return 0;
+        });
+    }
+
+    @Test
+    void onlyTheTurnThatWouldSeeTheStateOfACallWaitsForTheStore() {
+        load();
+        enlist("Bob");
+        awaited(() -> steer(Control.RUN));
+        awaited(() -> enlist("Ada"));
+        roster = copy();
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Bob");
+        save();
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .contains("Ada");
+    }
+
+    @Test
+    void turnWaitsForNoCallWhileTheStoreIsAway() {
+        load();
+        awaited(() -> enlist("Ada"));
+        awaitsCalls = false;
+
+        begin(GOTHAM);
+    }
+
+    @Test
+    void turnThatHasWaitedForOneCallComesBeforeTheNextUpdate() {
+        load();
+        awaited(() -> enlist("Ada"));
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        save();
+
+        assertThat(roster.update(
+                        UUID.randomUUID(), "Ada", 1_000, entry("Ada").revision(), state("x"), false, due(now), now))
+                .isEqualTo(UpdateResult.OUTDATED);
+        begin(GOTHAM);
+    }
+
+    @Test
+    void afterALossARosterTakesResultsButHandsOutNoTurnUntilItIsCompared() {
+        load();
+        enlist("Ada");
+        long token = begin(GOTHAM);
+        epoch = 2;
+
+        assertThat(exchange(GOTHAM, 10, List.of(success("Ada", token, "done", now)))
+                        .due())
+                .isEmpty();
+        assertThat(stateOf("Ada")).isEqualTo("done");
+        roster.compare(roster.saveLog().storedMark(), roster.saveLog().storedMark(), epoch);
+        begin(GOTHAM);
+    }
+
+    @Test
+    void smallerSideLosesAMergeOnlyIfTheLargerOneChangedTheWorker() {
+        enlist("Ada", "Bob");
+        WorkerRoster smaller = copy();
+        now += 5_000;
+        update("Ada", "larger");
+        WorkerRoster larger = roster;
+
+        roster = smaller;
+        isOutnumbered = true;
+        exchange(GOTHAM, 10, List.of());
+        exchange(GOTHAM, 0, List.of()); // returns both turns
+        for (int change = 0; change < 3; change++) {
+            now += 5_000;
+            update("Ada", "smaller");
+            update("Bob", "smaller");
+        }
+
+        for (WorkerRoster merged : List.of(Roster.merge(larger, smaller), Roster.merge(smaller, larger))) {
+            roster = merged;
+            assertThat(stateOf("Ada")).isEqualTo("larger");
+            assertThat(stateOf("Bob")).isEqualTo("smaller");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void attemptThatAMergeBringsBackDoesNotBlockItsName(boolean isOfANamesake) {
+        enlist("Ada");
+        WorkerRoster larger = copy();
+        begin(METROPOLIS); // which has told the larger side of its end before the merge
+        if (isOfANamesake) {
+            roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+            enlist("Ada");
+        }
+        roster = Roster.merge(larger, roster);
+        roster = copy();
+
+        assertThat(roster.nextDueAt()).isEqualTo(now);
+        begin(GOTHAM);
+        assertThat(entry("Ada").crashes()).isZero();
+        assertThat(exchange(METROPOLIS, 10, List.of()).due())
+                .as("the next home waits again")
+                .isEmpty();
+    }
+
+    @Test
+    void oneSuspectRunsAtATimeWhileOthersGoOn() {
+        enlist("Ada", "Bob");
+        for (UUID process : List.of(new UUID(1, 1), new UUID(1, 2), GOTHAM)) {
+            processes = Set.of(process);
+            exchange(process, 10, List.of());
+        }
+        now += 10_000;
+        enlist("Cid");
+
+        takesSuspect = false;
+        Answer answer = exchange(GOTHAM, 10, List.of());
+        assertThat(answer.due()).extracting(WorkerSnapshot::name).containsExactly("Cid");
+        assertThat(answer.hasSuspect()).isTrue();
+
+        takesSuspect = true;
+        assertThat(exchange(GOTHAM, 10, List.of()).due())
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Ada", "Cid");
+    }
+
+    @Test
+    void turnThatAwaitsTheStoreBeginsWhenItsStateIsSaved() {
+        load();
+        awaitsStore = true;
+        enlist("Ada");
+        for (int turn = 0; turn < 3; turn++) {
+            assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+            assertThat(save()).isEqualTo(1);
+            takeTurn("Ada", 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30000, 90", "1000, 3"})
+    void storeGetsEachOfNinetyRareTurnsAndOneFrequentTurnInThirtySeconds(long intervalMillis, long listed) {
+        load();
+        enlist("Ada");
+        long saved = save();
+        for (int turn = 0; turn < 90; turn++) {
+            takeTurn("Ada", intervalMillis);
+            saved += save();
+            now += intervalMillis;
+        }
+        assertThat(saved).as("with the enlistment").isEqualTo(1 + listed);
+    }
+
+    @Test
+    void lastFailureStaysAfterASuccess() {
+        enlist("Ada");
+        exchange(
+                GOTHAM,
+                0,
+                List.of(result("Ada", begin(GOTHAM), null, due(now), "Out of order", TurnResult.Outcome.FAILED, 7)));
+        assertThat(entry("Ada").isFailing()).isTrue();
+        now += 500;
+        takeTurn("Ada", 1_000);
+        assertThat(entry("Ada").isFailing()).isFalse();
+        assertThat(entry("Ada").failure())
+                .isEqualTo(new WorkerEntry.Failure(0, 1_000, 1_000, 1_000, "Out of order", 0));
+    }
+
+    private void steer(Control steering) {
+        roster.control(UUID.randomUUID(), WorkerSelection.matching(""), steering, now);
+    }
+
+    private void crashTwice() {
+        for (UUID process : List.of(new UUID(1, 1), new UUID(1, 2), GOTHAM)) {
+            processes = Set.of(process);
+            exchange(process, 10, List.of());
+        }
+    }
+
+    @Test
+    void runDuringAnAttemptThatIsLostAddsATurnAndKeepsTheDeadline() {
+        enlist("Ada");
+        begin(METROPOLIS);
+        steer(Control.RUN);
+        assertThat(roster.find("Ada")).returns(now, WorkerSnapshot::nextTurnAt);
+        processes = Set.of(GOTHAM);
+
+        exchange(GOTHAM, 0, List.of(success("Ada", begin(GOTHAM), "done", Roster.NEVER)));
+
+        begin(GOTHAM);
+    }
+
+    @Test
+    void callsKeepTheCountOfCrashesAndTheWaitAfterThem() {
+        enlist("Ada");
+        crashTwice();
+
+        steer(Control.RUN);
+        steer(Control.RESUME);
+        update("Ada", "updated");
+
+        assertThat(entry("Ada").crashes()).isEqualTo(2);
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run", "resume", "update", "crash"})
+    void turnNeverOvertakesAWaitingRowOfTheOutbox(String event) {
+        load();
+        enlist("Ada");
+        if (event.equals("crash")) {
+            crashTwice();
+        }
+        OutboxReceipt put = new OutboxReceipt("Ada", 1, 0);
+        roster.applyOutboxRow(put, roster.saveLog().storedMark(), () -> false, false, now);
+
+        switch (event) {
+            case "run" -> steer(Control.RUN);
+            case "resume" -> steer(Control.RESUME);
+            case "update" -> update("Ada", "updated");
+            default -> now += 10_000;
+        }
+
+        assertThat(exchange(GOTHAM, 10, List.of()).due()).isEmpty();
+        roster.applyOutboxRow(put, roster.saveLog().storedMark(), () -> true, false, now);
+        begin(GOTHAM);
+    }
+}

@@ -1,0 +1,230 @@
+package dev.dispatch.engine.model.state;
+
+import static dev.dispatch.engine.model.state.Codecs.codec;
+import static dev.dispatch.engine.model.state.Codecs.json;
+import static dev.dispatch.engine.model.state.Codecs.text;
+import static dev.dispatch.engine.model.state.Codecs.turn;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.dispatch.engine.model.state.StateCodec.Decoded;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonPOJOBuilder;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Which stored fields a turn carries over. */
+class UnknownFieldsTests {
+    record Site(@JsonAlias("polls") int checks) {}
+
+    record Item(int id) {}
+
+    record Wallet(BigDecimal balance) {
+        public boolean isEmpty() {
+            return balance.signum() == 0;
+        }
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
+    sealed interface Payment {}
+
+    record Card(@JsonAlias("sum") int amount) implements Payment {}
+
+    record Cash(int amount) implements Payment {}
+
+    record Order(Payment payment) {}
+
+    @Test
+    void renamedCounterCountsOn() {
+        String state = "{'polls':3,'dropped':1}";
+        for (int turn = 0; turn < 3; turn++) {
+            state = turn(Site.class, state, site -> new Site(site.checks() + 1));
+        }
+        assertThat(state).isEqualTo("{'checks':6,'polls':6,'dropped':1}");
+    }
+
+    @Test
+    void firstOfTwoNamesIsTheFreshOne() {
+        record Sites(List<Site> all) {}
+        assertThat(turn(Sites.class, "{'all':[{'checks':9,'polls':3},{'polls':3,'checks':8}]}", sites -> sites))
+                .isEqualTo("{'all':[{'checks':9,'polls':9},{'checks':3,'polls':3}]}");
+        assertThat(turn(Order.class, "{'payment':{'@type':'Card','amount':9,'sum':3}}", order -> order))
+                .isEqualTo("{'payment':{'@type':'Card','amount':9,'sum':9}}");
+    }
+
+    @Test
+    void renamedCounterCountsOnWhileBothVersionsTakeTurns() {
+        record OldSite(int polls) {}
+        String state = "{'checks':0}";
+        for (int round = 0; round < 3; round++) {
+            state = turn(Site.class, state, site -> new Site(site.checks() + 1));
+            state = turn(OldSite.class, state, site -> new OldSite(site.polls() + 1));
+        }
+        assertThat(turn(Site.class, state, site -> site)).isEqualTo("{'checks':6,'polls':6}");
+    }
+
+    @Test
+    void renamedFieldKeepsWhatIsUnknownInsideIt() {
+        record Box(@JsonAlias("old") Item item) {}
+        assertThat(turn(Box.class, "{'old':{'id':1,'x':2}}", box -> new Box(new Item(5))))
+                .isEqualTo("{'item':{'id':5,'x':2},'old':{'id':5,'x':2}}");
+    }
+
+    @Test
+    void computedGetterIsFreshAndAmountsKeepTheirText() {
+        for (String amount : List.of("10.50", "25000000.00", "1.123456789012345678")) {
+            assertThat(turn(
+                            Wallet.class,
+                            "{'balance':0,'empty':true,'x':[-0.0,1.10]}",
+                            any -> new Wallet(new BigDecimal(amount))))
+                    .isEqualTo("{'balance':%s,'empty':false,'x':[-0.0,1.10]}", amount);
+        }
+    }
+
+    @Test
+    void ignoreUnknownLosesNothing() {
+        @JsonIgnoreProperties(ignoreUnknown = true)
+        record Lenient(
+                @JsonIgnoreProperties(ignoreUnknown = true) Item item) {}
+        assertThat(turn(Lenient.class, "{'item':{'id':1,'x':2},'y':3}", any -> new Lenient(new Item(5))))
+                .isEqualTo("{'item':{'id':5,'x':2},'y':3}");
+
+        JsonMapper mapper = JsonMapper.builder()
+                .withConfigOverride(
+                        Item.class, item -> item.setIgnorals(JsonIgnoreProperties.Value.forIgnoreUnknown(true)))
+                .build();
+        StateCodec<Item> codec = codec(mapper, Item.class);
+        Decoded<Item> before = codec.read(json("{'id':1,'x':2}"));
+        assertThat(text(codec.write(new Item(5), before))).isEqualTo("{'id':5,'x':2}");
+    }
+
+    @Test
+    void fieldThatIsIgnoredByNameIsDropped() {
+        @JsonIgnoreProperties("gone")
+        record Tidy(int id) {}
+        assertThat(turn(Tidy.class, "{'id':1,'gone':2,'x':3}", tidy -> tidy)).isEqualTo("{'id':1,'x':3}");
+    }
+
+    static class Migrated {
+        public int millis;
+
+        @JsonSetter
+        void setSeconds(int seconds) {
+            millis = seconds * 1_000;
+        }
+    }
+
+    @Test
+    void fieldThatASetterConsumesIsNotUnknown() {
+        assertThat(turn(Migrated.class, "{'seconds':2,'x':3}", state -> state)).isEqualTo("{'millis':2000,'x':3}");
+    }
+
+    @Test
+    void entryThatATurnRemovesInPlaceStaysRemoved() {
+        record Stock(HashMap<String, Item> items) {}
+        assertThat(turn(Stock.class, "{'items':{'x':{'id':1},'b':{'id':2,'x':3}}}", stock -> {
+                    stock.items().remove("x");
+                    return stock;
+                }))
+                .isEqualTo("{'items':{'b':{'id':2,'x':3}}}");
+    }
+
+    @Test
+    void listThatATurnChangesInPlaceKeepsTheFieldsOfItsElements() {
+        record Queue(ArrayList<Item> items) {}
+        assertThat(turn(Queue.class, "{'items':[{'id':1,'x':1},{'id':2,'x':2}]}", queue -> {
+                    queue.items().remove(0);
+                    return queue;
+                }))
+                .isEqualTo("{'items':[{'id':2,'x':2}]}");
+    }
+
+    @Test
+    void elementsOfASetKeepTheirOwnFields() {
+        record Bag(Set<Item> items) {}
+        assertThat(turn(Bag.class, "{'items':[{'id':3,'x':3},{'id':1,'x':1},{'id':2,'x':2}]}", bag -> {
+                    Set<Item> items = new HashSet<>(bag.items());
+                    items.remove(new Item(1));
+                    items.add(new Item(7));
+                    return new Bag(items);
+                }))
+                .contains("{'id':3,'x':3}", "{'id':2,'x':2}", "{'id':7,'x':1}");
+    }
+
+    record Sorted(List<Item> items) {
+        Sorted {
+            items = items.stream().sorted(Comparator.comparing(Item::id)).toList();
+        }
+    }
+
+    @Test
+    void elementsThatAConstructorSortsKeepTheirOwnFields() {
+        assertThat(turn(
+                        Sorted.class,
+                        "{'items':[{'id':2,'x':2},{'id':1,'x':1}]}",
+                        sorted -> new Sorted(List.of(new Item(2)))))
+                .isEqualTo("{'items':[{'id':2,'x':2}]}");
+    }
+
+    @Test
+    void fieldsStayWithTheirSubtype() {
+        String stored = "{'payment':{'x':2.50,'@type':'Card','amount':1}}";
+        assertThat(turn(Order.class, stored, any -> new Order(new Card(5))))
+                .isEqualTo("{'payment':{'@type':'Card','amount':5,'sum':5,'x':2.50}}");
+        assertThat(turn(Order.class, stored, any -> new Order(new Cash(5))))
+                .isEqualTo("{'payment':{'@type':'Cash','amount':5}}");
+    }
+
+    @JsonDeserialize(builder = Built.Builder.class)
+    record Built(int id) {
+        @JsonPOJOBuilder(withPrefix = "")
+        static class Builder {
+            private int id;
+
+            @JsonAlias("key")
+            Builder id(int id) {
+                this.id = id;
+                return this;
+            }
+
+            Built build() {
+                return new Built(id);
+            }
+        }
+    }
+
+    @Test
+    void classWithABuilderKeepsUnknownFields() {
+        assertThat(turn(Built.class, "{'id':1,'key':7,'x':2}", built -> new Built(built.id() + 1)))
+                .isEqualTo("{'id':2,'x':2}");
+    }
+
+    @Test
+    void unwrappedValueKeepsUnknownFields() {
+        record Flat(String name, @JsonUnwrapped Item item) {}
+        assertThat(turn(
+                        Flat.class,
+                        "{'name':'a','id':1,'x':2}",
+                        flat -> new Flat("b", new Item(flat.item().id() + 1))))
+                .isEqualTo("{'name':'b','id':2,'x':2}");
+    }
+
+    @Test
+    void entriesOfAnUntypedMapAreNotUnknown() {
+        record Loose(Map<String, Object> values) {}
+        assertThat(turn(Loose.class, "{'values':{'x':1,'b':{'x':2}},'x':3}", any -> new Loose(Map.of("b", Map.of()))))
+                .isEqualTo("{'values':{'b':{}},'x':3}");
+    }
+}

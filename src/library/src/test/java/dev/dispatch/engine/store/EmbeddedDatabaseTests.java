@@ -1,0 +1,109 @@
+package dev.dispatch.engine.store;
+
+import static dev.dispatch.engine.store.OpenStores.names;
+import static dev.dispatch.engine.store.OpenStores.save;
+import static dev.dispatch.engine.store.OpenStores.sql;
+import static dev.dispatch.engine.store.TestDatabase.connect;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.grid.sql.EmbeddedDatabaseCheck;
+import dev.dispatch.testing.LoggedWarnings;
+import java.nio.file.Path;
+import java.sql.Statement;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The start warns of settings of H2 and SQLite that harm the application, and the remedies work. */
+@ExtendWith(OutputCaptureExtension.class)
+class EmbeddedDatabaseTests {
+    @RegisterExtension
+    final OpenStores stores = new OpenStores();
+
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(EmbeddedDatabaseCheck.class);
+
+    @TempDir
+    Path folder = Path.of("");
+
+    @ParameterizedTest
+    @CsvSource({
+        "jdbc:h2:%s, jdbc:h2:async:",
+        "jdbc:h2:file:%s, jdbc:h2:async:",
+        "jdbc:sqlite:%s, transaction_mode=IMMEDIATE"
+    })
+    void startWarnsOnceWithTheRemedy(String url, String remedy, CapturedOutput output) {
+        stores.store(stores.pool(url.formatted(folder.resolve("shop"))))
+                .instanceTable()
+                .read();
+
+        assertThat(output).containsOnlyOnce(remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "jdbc:h2:async:%s, 2",
+        "jdbc:h2:file:async:%s, 2",
+        "jdbc:h2:mem:%s, 2",
+        "jdbc:sqlite:%s?transaction_mode=IMMEDIATE, 2",
+        "jdbc:sqlite:%s, 1"
+    })
+    void safeSettingsGetNoWarning(String url, int poolSize, CapturedOutput output) {
+        HikariDataSource pool = stores.pool(url.formatted(folder.resolve("shop")));
+        pool.setMaximumPoolSize(poolSize);
+
+        stores.store(pool);
+
+        assertThat(output).doesNotContain(ApplicationDatabase.PLACE);
+    }
+
+    @Test
+    void asyncFileOfH2SurvivesAnInterruptedRead() {
+        String url = "jdbc:h2:async:" + folder.resolve("shop");
+        sql(url).execute("CREATE TABLE invoices AS SELECT SPACE(100) AS text FROM SYSTEM_RANGE(1, 5000)");
+        WorkerTable table = stores.opened(stores.pool(url));
+
+        sql(url).execute((Statement turn) -> {
+            Thread.currentThread().interrupt();
+            try {
+                return turn.execute("SELECT max(text) FROM invoices");
+            } finally {
+                Thread.interrupted();
+            }
+        });
+        save(table, "Ada");
+        table.database().disconnect();
+
+        assertThat(names(url, "dispatch_workers")).containsExactly("Ada");
+    }
+
+    @Test
+    void immediateTransactionOfSqliteWritesAfterReadingWhileTheStoreWaits() {
+        String url = TestDatabase.SQLITE.create(folder) + "?transaction_mode=IMMEDIATE&busy_timeout=10";
+        DataSource pool = connect(url);
+        WorkerTable table = stores.opened(pool);
+        JdbcTemplate application = new JdbcTemplate(pool);
+        application.execute("CREATE TABLE invoices (name TEXT)");
+
+        new TransactionTemplate(new JdbcTransactionManager(pool)).executeWithoutResult(status -> {
+            application.queryForList("SELECT name FROM invoices");
+            assertThatThrownBy(() -> save(table, "Ada")).hasMessageContaining("is locked");
+            application.update("INSERT INTO invoices VALUES ('first')");
+        });
+
+        save(table, "Ada");
+        assertThat(names(url, "invoices")).containsExactly("first");
+    }
+}

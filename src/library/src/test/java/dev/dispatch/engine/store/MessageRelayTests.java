@@ -1,0 +1,176 @@
+package dev.dispatch.engine.store;
+
+import static dev.dispatch.engine.store.OpenStores.SITES;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.testing.DatabaseSource;
+import dev.dispatch.testing.LoggedWarnings;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Messages on their way from the outbox of each database to a mailbox. */
+@ParameterizedClass
+@DatabaseSource
+@ExtendWith(OutputCaptureExtension.class)
+class MessageRelayTests {
+
+    private static final int BACKLOG = OutboxRelay.PAGE + 100;
+
+    /** The tests of a database share its tables. */
+    private static final Map<TestDatabase, String> URLS = new HashMap<>();
+
+    @TempDir
+    static Path folder = Path.of("");
+
+    @RegisterExtension
+    final OpenStores stores = new OpenStores();
+
+    @RegisterExtension
+    final LoggedWarnings warnings = new LoggedWarnings(OutboxRelay.class);
+
+    private final JdbcTemplate sql;
+    private final WorkerTable table;
+
+    MessageRelayTests(TestDatabase database) {
+
+        HikariDataSource pool = stores.pool(URLS.computeIfAbsent(database, key -> database.create(folder)));
+        pool.setMaximumPoolSize(2);
+        sql = new JdbcTemplate(pool);
+        table = stores.opened(pool);
+        WorkerSchema.TABLES.forEach(name -> sql.execute("DELETE FROM " + name));
+    }
+
+    private static List<Integer> numbers(int count) {
+        return IntStream.range(0, count).boxed().toList();
+    }
+
+    @Test
+    void backlogBlocksNoOtherWorkerAndArrivesOnceInOrder() {
+        RelayedRoster site = new RelayedRoster(table, 100);
+        site.send(SITES, "Bob", BACKLOG);
+        site.add(OutboxRow.Operation.RUN, "Bob");
+        site.step();
+        assertThat(site.commands).hasSize(1);
+        assertThat(site.roster.nextDueAt()).as("the worker is not held").isLessThanOrEqualTo(site.now);
+        assertThat(site.runFor(10_000)).isLessThan(20);
+
+        List<String> others = List.of("Ada", "Bob 2", "bob", "🦸");
+        others.forEach(name -> site.send(SITES, name, 2));
+        site.runFor(10);
+        assertThat(others).map(site::take).containsOnly(numbers(2));
+
+        List<Integer> received = new ArrayList<>();
+        for (int step = 0; step < 20; step++) {
+            received.addAll(site.take("Bob"));
+            site.step();
+        }
+        assertThat(received).isEqualTo(numbers(BACKLOG));
+        assertThat(site.relay.isDue()).isFalse();
+    }
+
+    @Test
+    void terminateThatCommitsLateTurnsABacklogIntoDeadLetters() {
+        RelayedRoster site = new RelayedRoster(table, 3);
+        site.send(SITES, "Bob", 100);
+        site.add(OutboxRow.Operation.TERMINATE, "Uncommitted");
+        sql.update("UPDATE dispatch_outbox SET kind = 'other' WHERE name = 'Uncommitted'");
+        site.send(SITES, "Bob", 5);
+        site.runFor(3_000);
+
+        sql.update("UPDATE dispatch_outbox SET kind = 'sites', name = 'Bob' WHERE name = 'Uncommitted'");
+        site.runFor(5_000);
+
+        assertThat(site.roster.mailOperations().deadLetters()).hasSize(100);
+        assertThat(site.take("Bob")).isEqualTo(numbers(3));
+    }
+
+    @Test
+    void messagesWaitForRoomInTheHeapButDelayNoTerminate() {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        site.isHeapFull = true;
+        site.send(SITES, "Ada", 2);
+        site.send(SITES, "Bob", 3);
+        site.add(OutboxRow.Operation.TERMINATE, "Bob");
+
+        site.runFor(2_000);
+        assertThat(site.take("Ada")).isEmpty();
+        assertThat(site.roster.mailOperations().deadLetters())
+                .hasSize(3)
+                .noneMatch(each -> each.message().hasBody());
+
+        site.isHeapFull = false;
+        site.runFor(2_000);
+        assertThat(site.take("Ada")).isEqualTo(numbers(2));
+    }
+
+    @Test
+    void largeMessagesArriveInSmallPages() {
+        RelayedRoster site = new RelayedRoster(table, 100);
+        byte[] body = "1".repeat(500_000).getBytes(StandardCharsets.UTF_8);
+        site.add(TestMail.waiting("Ada", 0, 12).stream()
+                .map(each -> TestMail.send(SITES, each.withBody(body).message()))
+                .toList());
+        site.send(SITES, "Bob", 1);
+
+        site.runFor(500);
+
+        assertThat(site.commands).map(command -> command.changes().size()).containsExactly(9, 1, 3);
+        assertThat(site.take("Ada")).isEqualTo(numbers(12));
+    }
+
+    @Test
+    void damagedRowBlocksOnlyItsWorker(CapturedOutput log) {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        for (String damage : List.of("'{'", "'{}'", "'[1]'", "NULL")) {
+            site.send(SITES, "Bob", 1);
+            sql.update("UPDATE dispatch_outbox SET created_at = 2, state = " + damage + " WHERE created_at = 1");
+        }
+        site.send(SITES, "Bob", 2);
+        site.send(SITES, "Eve", 2);
+
+        site.runFor(2_000);
+        assertThat(site.take("Eve")).isEqualTo(numbers(2));
+        assertThat(site.take("Bob")).isEmpty();
+        assertThat(log.toString().lines().filter(line -> line.contains("damaged message for Bob")))
+                .hasSize(4);
+
+        sql.update("DELETE FROM dispatch_outbox WHERE created_at = 2");
+        site.step();
+        assertThat(site.take("Bob")).isEqualTo(numbers(2));
+    }
+
+    @Test
+    void backupThatHasMissedACommandSkipsTheLaterRows() {
+        RelayedRoster site = new RelayedRoster(table, 9);
+        WorkerRoster backup = WorkerRoster.of(site.roster.snapshot(), site.roster.extras());
+        site.send(SITES, "Bob", 2);
+        site.add(OutboxRow.Operation.RUN, "Bob");
+        site.send(SITES, "Bob", 3);
+        site.step();
+
+        site.commands.stream().skip(1).forEach(command -> command.run(backup));
+        assertThat(backup.mailOperations().mailbox("Bob")).isEmpty();
+        Stream.concat(site.commands.stream(), site.commands.stream()).forEach(command -> command.run(backup));
+        assertThat(backup.mailOperations().mailbox("Bob"))
+                .map(each -> each.message().sentAt())
+                .containsExactly(0L, 1L, 0L, 1L, 2L);
+    }
+}

@@ -1,0 +1,180 @@
+package dev.dispatch.engine.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.outbox.PendingRow;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** PostgreSQL's work is linear also in tables that were almost empty when it analyzed them and first planned the statements. */
+@Slow
+class QueryPlanTests {
+    private static final RosterId MAILS = new RosterId("mails", 0);
+    private static final int ROWS = 4_000;
+    private static final int PAGE = 50;
+
+    /** The driver prepares a statement at its fifth run, and the server keeps a plan after five more. */
+    private static final int WARM_UP = 15;
+
+    private final SingleConnectionDataSource session = new SingleConnectionDataSource(
+            PostgresqlServer.shared().createDatabase(), PostgresqlServer.USER, PostgresqlServer.PASSWORD, true);
+    private final JdbcTemplate sql = new JdbcTemplate(session);
+    private final WorkerTable table = TestDatabase.table(new ApplicationDatabase(session));
+
+    @BeforeEach
+    void open() {
+        table.open();
+        sql.execute("ALTER TABLE dispatch_outbox SET (autovacuum_enabled = false)");
+        sql.execute("ALTER TABLE dispatch_workers SET (autovacuum_enabled = false)");
+    }
+
+    @AfterEach
+    void close() {
+        session.destroy();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, VACUUM ANALYZE, 4000",
+        "0, VACUUM ANALYZE, 1",
+        "4000, VACUUM ANALYZE, 4000",
+        "4000, 'VACUUM (ANALYZE, TRUNCATE false)', 4000"
+    })
+    void relayReadsEachRowAFewTimes(int earlierRows, String vacuum, int names) {
+        commit(earlierRows, 1);
+        sql.execute("ANALYZE dispatch_outbox");
+        sql.execute("DELETE FROM dispatch_outbox");
+        sql.execute(vacuum + " dispatch_outbox, dispatch_workers");
+        for (int run = 0; run < WARM_UP; run++) {
+            commit(1, 1);
+            relay();
+        }
+        commit(ROWS, names);
+
+        assertThat(rowsRead(this::relay)).isBetween((long) ROWS, 15L * ROWS);
+        assertThat(sql.queryForObject(
+                        "SELECT idx_blks_hit FROM pg_statio_user_tables WHERE relname = 'dispatch_outbox'", Long.class))
+                .as("pages of indexes")
+                .isLessThan(20L * ROWS);
+    }
+
+    @Test
+    void lookupsByNameReadNoOtherRows() {
+        OutboxInserter outbox = new OutboxInserter(table.database(), session);
+        Runnable lookUp = () -> {
+            assertThat(table.find(MAILS, "Absent")).isEmpty();
+            assertThat(outbox.addBehindOthers(new OutboxRow(0, MAILS, OutboxRow.Operation.RUN, 1, "Absent", null)))
+                    .isFalse();
+        };
+        sql.execute("VACUUM ANALYZE dispatch_outbox, dispatch_workers");
+        IntStream.range(0, WARM_UP).forEach(run -> lookUp.run());
+        commit(ROWS, ROWS);
+        Checkpoints.save(
+                table,
+                Map.of(
+                        MAILS,
+                        IntStream.range(0, ROWS)
+                                .mapToObj(each -> ended("Mail " + each))
+                                .toList()));
+
+        assertThat(rowsRead(lookUp)).isZero();
+    }
+
+    @Test
+    void backlogsOfMessagesAreNotReadForOtherWorkers() {
+        RelayedRoster site = new RelayedRoster(table, 10);
+        site.send(new RosterId("sites", 6), "At another instance", ROWS);
+        Runnable deliver = () -> {
+            site.send(OpenStores.SITES, "Eve", 1);
+            site.step();
+            assertThat(site.take("Eve")).hasSize(1);
+        };
+        deliver.run();
+        assertThat(rowsRead(deliver)).isLessThan(ROWS / 10);
+
+        site.send(OpenStores.SITES, "Bob", ROWS);
+        sql.execute("ANALYZE dispatch_outbox");
+        site.runFor(100);
+        site.take("Bob");
+        assertThat(rowsRead(deliver)).isLessThan(ROWS / 10);
+    }
+
+    @Test
+    void removalsAndKeysReadNoOtherRows() {
+        Runnable handle = () -> {
+            TestMail.commit(table, MAILS, TestMail.removals(TestMail.waiting("Ada", 0, 2)));
+            assertThat(KeyTable.findExpiries(table.database(), List.of(KeyTable.Id.of("mails", "Ada", "absent"))))
+                    .isEmpty();
+        };
+        sql.execute("VACUUM ANALYZE dispatch_messages, dispatch_keys");
+        IntStream.range(0, WARM_UP).forEach(run -> handle.run());
+        TestMail.commit(table, MAILS, TestMail.messages(TestMail.waiting("Ada", 0, ROWS)));
+        TestMail.commit(
+                table,
+                MAILS,
+                TestMail.keys(IntStream.range(0, ROWS)
+                        .mapToObj(each -> new UsedKey("Ada", "key " + each, 1))
+                        .toList()));
+
+        assertThat(rowsRead(handle)).isLessThan(10);
+    }
+
+    private void commit(int rows, int names) {
+        sql.update("""
+                INSERT INTO dispatch_outbox (kind, roster, name, operation, created_at, state, next_turn_at, schedule) \
+                SELECT 'mails', 0, 'Mail ' || n % ?, 'ENLIST', 1, '{}', 0, 0 FROM generate_series(1, ?) n""", names, rows);
+    }
+
+    /** Empties the outbox with the statements of the relay and the saves. */
+    private void relay() {
+        List<PendingRow> rows = new OutboxTable(table.database())
+                .readOldest(Set.of(MAILS), PAGE, false)
+                .orElseThrow();
+        while (!rows.isEmpty()) {
+            List<OutboxReceipt> page = rows.stream().map(PendingRow::receipt).toList();
+            Checkpoints.save(
+                    table,
+                    Map.of(MAILS, page.stream().map(row -> ended(row.name())).toList()),
+                    Map.of(MAILS, page));
+            rows = new OutboxTable(table.database())
+                    .readOldest(Set.of(MAILS), PAGE, true)
+                    .orElseThrow();
+        }
+    }
+
+    private static WorkerSnapshot ended(String name) {
+        return WorkerTableTests.worker(name, 1, "{}", null, 2);
+    }
+
+    private long rowsRead(Runnable work) {
+        long before = rowsRead();
+        work.run();
+        return rowsRead() - before;
+    }
+
+    private long rowsRead() {
+        sql.execute("SELECT pg_stat_force_next_flush()");
+        return Objects.requireNonNull(
+                sql.queryForObject("SELECT sum(seq_tup_read + idx_tup_fetch) FROM pg_stat_user_tables", Long.class));
+    }
+}

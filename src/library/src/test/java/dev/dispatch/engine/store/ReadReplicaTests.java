@@ -1,0 +1,130 @@
+package dev.dispatch.engine.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.store.ItemApplication.Item;
+import dev.dispatch.engine.store.outbox.OutboxInserter;
+import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.sql.ApplicationDatabase;
+import dev.dispatch.testing.Pgpool;
+import dev.dispatch.testing.PostgresqlServer;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Workers;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** The store behind a proxy that sends reads to a replica, while that replica lags. */
+@SuppressWarnings("NullAway.Init") // set before all tests
+@Slow
+class ReadReplicaTests {
+    private static final RosterId ITEMS = new RosterId("items", 0);
+
+    private static Pgpool proxy;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        proxy = new Pgpool(folder);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (proxy != null) {
+            proxy.close();
+        }
+    }
+
+    private static String createDatabase(String name) {
+        PostgresqlServer.execute(proxy.primary.url("postgres"), "CREATE DATABASE " + name);
+        replicateAndPause();
+        return proxy.url(name);
+    }
+
+    private static void replicateAndPause() {
+        String position = new JdbcTemplate(TestDatabase.connect(proxy.primary.url("postgres")))
+                .queryForObject("SELECT pg_current_wal_lsn()::text", String.class);
+        JdbcTemplate standby = new JdbcTemplate(TestDatabase.connect(proxy.standby.url("postgres")));
+        standby.execute("SELECT pg_wal_replay_resume()");
+        await().until(() ->
+                standby.queryForObject("SELECT pg_last_wal_replay_lsn() >= ?::pg_lsn", Boolean.class, position));
+        standby.execute("SELECT pg_wal_replay_pause()");
+    }
+
+    @Test
+    void relayDoesNotReadARowThatOnlyTheReplicaStillHas() {
+        DataSource source = TestDatabase.connect(createDatabase("relay"));
+        WorkerTable direct =
+                TestDatabase.table(new ApplicationDatabase(TestDatabase.connect(proxy.primary.url("relay"))));
+        direct.open();
+        WorkerTable table = TestDatabase.table(new ApplicationDatabase(source));
+        OutboxInserter outbox = new OutboxInserter(table.database(), source);
+        outbox.add(run("Applied"));
+        replicateAndPause();
+        JdbcTemplate sql = new JdbcTemplate(source);
+        sql.update("DELETE FROM dispatch_outbox");
+        outbox.add(run("Waiting"));
+
+        assertThat(sql.queryForList("SELECT name FROM dispatch_outbox", String.class))
+                .as("an ordinary read")
+                .containsExactly("Applied");
+        assertThat(new OutboxTable(table.database())
+                        .readOldest(Set.of(ITEMS), 9, false)
+                        .orElseThrow())
+                .map(each -> each.worker().name())
+                .containsExactly("Waiting");
+        assertThat(new OutboxTable(table.database())
+                        .readOldest(Set.of(ITEMS), 9, true)
+                        .orElseThrow())
+                .map(each -> each.worker().name())
+                .containsExactly("Waiting");
+        assertThat(outbox.addBehindOthers(run("Waiting"))).isTrue();
+    }
+
+    private static OutboxRow run(String name) {
+        return new OutboxRow(0, ITEMS, OutboxRow.Operation.RUN, 1, name, null);
+    }
+
+    /** The replica lacks the tables, so each read that reaches it fails. */
+    @Test
+    @Timeout(600)
+    void instanceReadsNothingFromTheReplica() {
+        try (HikariDataSource pool = ItemApplication.pool(createDatabase("instance"))) {
+            try (ConfigurableApplicationContext first =
+                    ItemApplication.on(pool).web(WebApplicationType.NONE).run()) {
+                Workers<Item> items = items(first);
+                new TransactionTemplate(new JdbcTransactionManager(pool))
+                        .executeWithoutResult(status -> items.onCommit().enlist("Ada", new Item("asleep", 0, 0, 0)));
+                items.onCommit().run("Ada");
+                await().until(() -> items.find("Ada")
+                        .filter(ada -> ada.state().count() == 1)
+                        .isPresent());
+            }
+            try (ConfigurableApplicationContext second =
+                    ItemApplication.on(pool).web(WebApplicationType.NONE).run()) {
+                assertThat(items(second).find("Ada").orElseThrow().state().count())
+                        .isOne();
+            }
+        }
+        assertThat(proxy.standby.log()).doesNotContain("ERROR");
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Workers<Item> items(ConfigurableApplicationContext instance) {
+        return instance.getBean(Workers.class);
+    }
+}

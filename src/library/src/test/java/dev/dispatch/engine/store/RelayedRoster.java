@@ -1,0 +1,138 @@
+package dev.dispatch.engine.store;
+
+import static dev.dispatch.engine.store.OpenStores.SITES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.protocol.WorkerCommand;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.store.outbox.ApplyOutbox;
+import dev.dispatch.engine.store.outbox.OutboxRelay;
+import dev.dispatch.engine.store.outbox.OutboxTable;
+import dev.dispatch.engine.store.save.FencedTable;
+import dev.dispatch.engine.store.save.RosterRequests;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A relay between a real database and the roster {@link OpenStores#SITES}, with a manual clock. */
+final class RelayedRoster implements OutboxRelay.Kind {
+
+    final WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+    final List<ApplyOutbox> commands = new ArrayList<>();
+    final OutboxRelay relay;
+    long now = 10_000;
+    boolean isHeapFull;
+
+    private final WorkerTable table;
+    private final int maxMessages;
+    private final RosterRequests requests = mock();
+
+    RelayedRoster(WorkerTable table, int maxMessages) {
+        this.table = table;
+        this.maxMessages = maxMessages;
+        this.relay = new OutboxRelay(
+                new OutboxTable(table.database()),
+                KeyTable.readerForRelay(table.database()),
+                Map.of(SITES.kind(), this),
+                () -> Instant.ofEpochMilli(now));
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        when(requests.submit(any(), any(), anyLong())).then(call -> {
+            if (call.<Set<RosterId>>getArgument(0).isEmpty()) {
+                return Map.of();
+            }
+            ApplyOutbox command =
+                    call.<Function<RosterId, ApplyOutbox>>getArgument(1).apply(SITES);
+            commands.add(command);
+            return Map.of(SITES, command.run(roster));
+        });
+        save();
+    }
+
+    void add(List<OutboxRow> rows) {
+        assertThat(TestMail.commit(table, new RosterId("senders", 0), TestMail.followUps(rows)))
+                .isEqualTo(new FencedTable.Committed());
+    }
+
+    void add(OutboxRow.Operation operation, String name) {
+        add(List.of(new OutboxRow(0, SITES, operation, 1, name, null)));
+    }
+
+    /** Adds messages with the numbers from 0. */
+    void send(RosterId target, String name, int count) {
+        add(IntStream.range(0, count)
+                .mapToObj(number -> TestMail.send(target, TestMail.message(name, number)))
+                .toList());
+    }
+
+    /** Relays a page and saves, as after a wake-up call. */
+    void step() {
+        now += Math.max(1, relay.apply(Map.of(SITES, roster.saveLog().storedMark()), requests));
+        save();
+    }
+
+    /** Takes the steps that the relay asks for, and returns their number. */
+    int runFor(long millis) {
+        long end = now + millis;
+        int steps = 0;
+        for (; now < end; steps++) {
+            step();
+        }
+        return steps;
+    }
+
+    private void save() {
+        RosterCheckpoint checkpoint = roster.checkpoint();
+        if (checkpoint != null) {
+            assertThat(table.commit(0, Map.of(SITES, checkpoint), now)).isEqualTo(new FencedTable.Committed());
+            roster.compare(checkpoint.from(), checkpoint.to(), 0);
+        }
+    }
+
+    /** Empties a mailbox, and returns the numbers of its messages. */
+    List<Integer> take(String name) {
+        List<Envelope> mailbox = List.copyOf(roster.mailOperations().mailbox(name));
+        mailbox.forEach(each -> roster.mailOperations().discard(name, each.id(), now));
+        return mailbox.stream().map(each -> (int) each.message().sentAt()).toList();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public long clusterTime() {
+        return now;
+    }
+
+    @Override
+    public int maxMessages() {
+        return maxMessages;
+    }
+
+    @Override
+    public boolean reserve(long bytes) {
+        return bytes == 0 || !isHeapFull;
+    }
+
+    @Override
+    public WorkerCommand.@Nullable UpdateWorker replacement(WorkerSnapshot worker, NewWorker row) {
+        return null;
+    }
+}

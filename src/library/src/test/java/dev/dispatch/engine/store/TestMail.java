@@ -1,0 +1,99 @@
+package dev.dispatch.engine.store;
+
+import dev.dispatch.engine.model.CheckpointMail;
+import dev.dispatch.engine.model.FollowUp;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.OutboxRow;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.RemovedMessage;
+import dev.dispatch.engine.model.mailbox.UsedKey;
+import dev.dispatch.engine.store.save.FencedTable;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.IntStream;
+
+/** Makes and commits mail without a roster. */
+final class TestMail {
+
+    private TestMail() {}
+
+    static Message message(String name, int number) {
+        return new Message(
+                UUID.randomUUID(),
+                name,
+                "Add",
+                String.valueOf(number).getBytes(StandardCharsets.UTF_8),
+                null,
+                number,
+                null,
+                null);
+    }
+
+    static List<Envelope> waiting(String name, int from, int to) {
+        return IntStream.range(from, to)
+                .mapToObj(number -> new Envelope(message(name, number), number, Envelope.Status.WAITING, 1))
+                .toList();
+    }
+
+    static OutboxRow send(RosterId roster, Message message) {
+        NewWorker initial =
+                new NewWorker(message.name(), new byte[] {'0'}, WorkerEntry.Deadline.planned(Roster.NEVER, 1));
+        return new OutboxRow(0, roster, OutboxRow.Operation.SEND, 1, message.name(), initial, message);
+    }
+
+    static CheckpointMail messages(List<Envelope> messages) {
+        return new CheckpointMail(messages, List.of(), List.of(), List.of());
+    }
+
+    static CheckpointMail removals(List<Envelope> messages) {
+        return new CheckpointMail(
+                List.of(),
+                messages.stream()
+                        .map(each -> new RemovedMessage(each.name(), each.id()))
+                        .toList(),
+                List.of(),
+                List.of());
+    }
+
+    static CheckpointMail keys(List<UsedKey> keys) {
+        return new CheckpointMail(List.of(), List.of(), keys, List.of());
+    }
+
+    static CheckpointMail followUps(List<OutboxRow> rows) {
+        return new CheckpointMail(
+                List.of(),
+                List.of(),
+                List.of(),
+                rows.stream()
+                        .map(row -> new FollowUp(UUID.randomUUID(), "Sender", row))
+                        .toList());
+    }
+
+    static RosterCheckpoint checkpoint(Mark from, CheckpointMail mail, String... workers) {
+        return new RosterCheckpoint(
+                from,
+                Checkpoints.mark(from.number() + 1),
+                Checkpoints.workers(workers),
+                false,
+                List.of(),
+                List.of(),
+                mail,
+                List.of());
+    }
+
+    /** Commits from the stored mark. */
+    static FencedTable.Outcome commit(WorkerTable table, RosterId roster, CheckpointMail mail, String... workers) {
+        Mark from = Objects.requireNonNull(table.marks(Set.of(roster)).get(roster));
+        return table.commit(0, Map.of(roster, checkpoint(from, mail, workers)), 0);
+    }
+}

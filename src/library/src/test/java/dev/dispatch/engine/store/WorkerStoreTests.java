@@ -1,0 +1,659 @@
+package dev.dispatch.engine.store;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anySet;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.withSettings;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.EntryProcessor;
+import dev.dispatch.engine.cluster.FakeCluster;
+import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.protocol.Acknowledgments;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.TurnResults;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.store.save.CommitLoop;
+import dev.dispatch.engine.store.save.CommitStatus;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
+import dev.dispatch.grid.store.StoreLoop;
+import dev.dispatch.grid.store.StoreStatus;
+import dev.dispatch.testing.Slow;
+import dev.dispatch.testing.TestSettings;
+import dev.dispatch.worker.WorkersUnavailableException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+/** The store on SQLite, with seven kinds of real rosters and no cluster. */
+class WorkerStoreTests {
+    private static final List<String> KINDS = List.of("a", "b", "c", "d", "e", "f", "g");
+    private static final Set<Integer> OWN = IntStream.range(0, 53).boxed().collect(Collectors.toSet());
+    private static final RosterId FIRST = new RosterId("a", 0);
+    private static final RosterId OF_ANOTHER_INSTANCE = new RosterId("a", 53);
+    private static final UUID HERE = new UUID(0, 1);
+    private static final long LONG_AGO = 1_000;
+
+    private final Map<RosterId, Roster> cluster = new ConcurrentHashMap<>();
+    private final CommitStatus status = new CommitStatus(Meters.NONE);
+    private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
+
+    /** Each is one statement, or one transaction. */
+    private final AtomicInteger connections = new AtomicInteger();
+
+    private final AtomicInteger commits = new AtomicInteger();
+    private final AtomicInteger questionsForBackups = new AtomicInteger();
+    private final AtomicInteger tokens = new AtomicInteger();
+    private final JdbcTemplate sql;
+    private final WorkerTable table;
+    private final WorkerStore store;
+
+    /** The clock of {@link #loop}, whose steps the tests take themselves. */
+    private final AtomicLong nanos = new AtomicLong(System.nanoTime());
+
+    private final CommitLoop loop;
+    private volatile Runnable onCommit = () -> {};
+    private volatile CompletableFuture<Boolean> isConnected = completedFuture(true);
+    private volatile CompletableFuture<Boolean> backupsAnswer = completedFuture(true);
+
+    WorkerStoreTests(@TempDir Path folder) {
+        DriverManagerDataSource file = new DriverManagerDataSource(
+                "jdbc:sqlite:" + folder.resolve("workers.db") + "?synchronous=OFF&busy_timeout=30000");
+        sql = new JdbcTemplate(file);
+        DelegatingDataSource pool = new DelegatingDataSource(file) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                connections.incrementAndGet();
+
+                if (!isConnected.join()) {
+                    throw new SQLException("Connection refused");
+                }
+                return super.getConnection();
+            }
+        };
+        Database database = new Database(pool, Dialect.SQLITE, "the store", WorkerSchema.names("shop"));
+        table = new WorkerTable(new WorkerSchema(database, true), "shop") {
+            @Override
+            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+                commits.incrementAndGet();
+                onCommit.run();
+                return super.commit(epoch, checkpoints, now);
+            }
+        };
+        store = new WorkerStore(
+                        new StoreConnections(database, database, database, database),
+                        table,
+                        null,
+                        TestSettings.of().store(),
+                        status,
+                        failures::add)
+                .opened();
+        loop = loop(nanos::get);
+        connections.set(0);
+    }
+
+    @AfterEach
+    void stop() {
+        store.stop();
+        assertThat(failures).isEmpty();
+    }
+
+    private Map<String, KindRosters> kinds() {
+        return KINDS.stream().collect(Collectors.toMap(kind -> kind, this::rosters));
+    }
+
+    private static Instances instances() {
+        Instances instances = mock(Instances.class, withSettings().stubOnly());
+        when(instances.process()).thenReturn(HERE);
+        when(instances.gate()).thenReturn(new Gate(1, () -> 1, () -> Instance.State.ACTIVE));
+        return instances;
+    }
+
+    private void start() {
+        HazelcastInstance member = mock();
+        when(member.getUserContext()).thenReturn(new ConcurrentHashMap<>());
+        store.connect(member, instances(), new Acknowledgments(HERE, (caller, all) -> {}), FakeCluster.unlimitedHeap());
+        store.start(kinds(), KINDS.stream().collect(Collectors.toMap(kind -> kind, kind -> Duration.ZERO)));
+    }
+
+    private CommitLoop loop(LongSupplier nanoTime) {
+        CommitLoop created = new CommitLoop(
+                table, Acknowledge.PREFER_STORED, status, failures::add, InstantSource.system(), nanoTime);
+        created.connect(instances(), new Acknowledgments(HERE, (caller, all) -> {}), FakeCluster.unlimitedHeap());
+        created.serve(kinds());
+        created.open();
+        return created;
+    }
+
+    private KindRosters rosters(String kind) {
+        KindRosters rosters = mock(KindRosters.class, withSettings().stubOnly());
+        when(rosters.own()).thenReturn(OWN);
+        when(rosters.all()).thenReturn(IntStream.range(0, 54).boxed().collect(Collectors.toSet()));
+        when(rosters.isServed()).thenReturn(true);
+        when(rosters.submit(anyInt(), any())).then(call -> {
+            Object answer = process(new RosterId(kind, call.getArgument(0)), call.getArgument(1));
+            if (!(answer instanceof RosterCheckpoint)) {
+                return completedFuture(answer);
+            }
+            questionsForBackups.incrementAndGet();
+            return backupsAnswer.thenApply(answered -> answer);
+        });
+        when(rosters.submit(anySet(), any())).then(call -> {
+            Map<Integer, Object> answers = new HashMap<>();
+            for (int key : call.<Set<Integer>>getArgument(0)) {
+                answers.computeIfAbsent(key, absent -> process(new RosterId(kind, key), call.getArgument(1)));
+            }
+            return completedFuture(answers);
+        });
+        return rosters;
+    }
+
+    private @Nullable Object process(RosterId id, EntryProcessor<Integer, Roster, ?> command) {
+        Map.Entry<Integer, Roster> entry = new AbstractMap.SimpleEntry<>(id.key(), cluster.get(id));
+        Object answer = command.process(entry);
+        cluster.compute(id, (key, before) -> entry.getValue());
+        return answer;
+    }
+
+    private WorkerRoster roster(RosterId id) {
+        return (WorkerRoster) Objects.requireNonNull(cluster.get(id));
+    }
+
+    /** Loads one empty roster without a loop. */
+    private void load(RosterId id) {
+        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+        RosterCheckpoint first = Objects.requireNonNull(roster.checkpoint());
+        table.commit(0, Map.of(id, first), 0);
+        roster.compare(Mark.NONE, first.to(), 0);
+        cluster.put(id, roster);
+    }
+
+    private List<WorkerSnapshot> exchange(WorkerRoster roster, UUID home, int limit, List<TurnResult> results) {
+        return roster.exchange(new Exchange(
+                        new Placement(home, "Gotham", Instant.EPOCH),
+                        home,
+                        "web-1",
+                        new Exchange.Request(Set.of(home), false, limit, false, false, false, false),
+                        tokens.getAndAdd(limit + 1),
+                        TurnResults.of(results),
+                        new long[0],
+                        0))
+                .due();
+    }
+
+    /** Lets so many workers take a turn that the roster does not list. */
+    private void takeTurns(RosterId id, int count) {
+        List<TurnResult> results = exchange(roster(id), HERE, count, List.of()).stream()
+                .map(worker -> new TurnResult(
+                        worker.name(),
+                        Objects.requireNonNull(WorkerEntry.of(worker).attempt()).token(),
+                        Objects.requireNonNull(WorkerEntry.of(worker).attempt()).turnKey(),
+                        new byte[] {'2'},
+                        Deadline.chosen(0, 1),
+                        "",
+                        TurnResult.Outcome.COMPLETED,
+                        0,
+                        null,
+                        0,
+                        null))
+                .toList();
+        exchange(roster(id), HERE, 0, results);
+        assertThat(roster(id).summary().unsaved()).isZero();
+    }
+
+    private void enlist(RosterId id, String prefix, int count) {
+        List<NewWorker> workers = IntStream.range(0, count)
+                .mapToObj(place -> new NewWorker(prefix + place, new byte[] {'1'}, Deadline.chosen(0, 1)))
+                .toList();
+        roster(id).enlist(UUID.randomUUID(), NewWorkers.of(workers), LONG_AGO);
+    }
+
+    private void terminate(RosterId id, String search) {
+        roster(id).terminate(UUID.randomUUID(), WorkerSelection.matching(search), System.currentTimeMillis());
+    }
+
+    private int living() {
+        return Objects.requireNonNull(
+                sql.queryForObject("SELECT count(*) FROM dispatch_workers WHERE ended_at IS NULL", Integer.class));
+    }
+
+    /** Takes a step a second after the last. It loads the missing rosters, checks for lost rows, and saves all changes. */
+    private void review() {
+        nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+        loop.step(false);
+    }
+
+    private void saveRest() {
+        assertThat(IntStream.range(0, 5).anyMatch(step -> loop.step(true) == StoreLoop.DONE))
+                .isTrue();
+    }
+
+    private static CompletableFuture<Void> inBackground(Runnable task) {
+        return CompletableFuture.runAsync(task, new SimpleAsyncTaskExecutor());
+    }
+
+    @Test
+    void startTakesAFewStatementsForAllRosters() {
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 2));
+        review();
+        cluster.clear();
+        CommitLoop next = loop(nanos::get);
+        connections.set(0);
+
+        next.step(false);
+
+        assertThat(cluster.values()).hasSize(7 * 53).allMatch(roster -> roster.isLoaded() && roster.size() == 2);
+        // The marks, the outbox, the messages, two pages, the fresh marks of each; then the search for expired workers
+        // and keys
+        assertThat(connections).hasValueLessThanOrEqualTo(9);
+    }
+
+    @Test
+    void changesOfAllRostersAreSavedTogether() {
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 1));
+
+        commits.set(0);
+
+        review();
+
+        assertThat(commits).hasValue(1);
+        assertThat(living()).isEqualTo(7 * 53);
+        assertThat(cluster.values())
+                .noneMatch(roster -> ((WorkerRoster) roster).summary().needsSave());
+    }
+
+    @Test
+    void onlyUnlistedTurnsAreSavedAtTheEndAndTogether() {
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 2));
+        review();
+        cluster.keySet().forEach(id -> takeTurns(id, 1));
+        sql.update("UPDATE dispatch_workers SET state = '0'");
+        commits.set(0);
+
+        saveRest();
+
+        assertThat(commits).hasValue(1);
+        assertThat(sql.queryForList("SELECT state FROM dispatch_workers WHERE state <> '0'", String.class))
+                .hasSize(7 * 53)
+                .containsOnly("2");
+    }
+
+    @Test
+    void unlistedTurnIsSavedAfterItsWorkerAndItsRosterHaveMoved() {
+        review();
+        enlist(FIRST, "w", 2);
+        review();
+        takeTurns(FIRST, 2);
+        terminate(FIRST, "w0");
+        enlist(FIRST, "new", 1);
+        loop.requestSave(FIRST.kind(), FIRST.key());
+        loop.step(false);
+        cluster.put(
+                FIRST, WorkerRoster.of(roster(FIRST).snapshot(), roster(FIRST).extras()));
+        sql.update("UPDATE dispatch_workers SET state = '0'");
+
+        saveRest();
+
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers WHERE state <> '0'", String.class))
+                .containsExactly("w1");
+    }
+
+    /** Each batch takes 10 s by the clock of the loop, and waits until the stop has read that clock. */
+    @Test
+    void stopWaitsForAsLongAsTheLastSaveMakesProgress() {
+        review();
+        List<RosterId> ids =
+                Stream.of("a", "b", "c").map(kind -> new RosterId(kind, 0)).toList();
+        ids.forEach(id -> enlist(id, "w", 3_000));
+        review();
+        ids.forEach(id -> takeTurns(id, 3_000));
+        long start = nanos.get();
+        AtomicLong seen = new AtomicLong();
+        Thread stopping = Thread.currentThread();
+        CommitLoop last = loop(() -> {
+            long now = nanos.get();
+            seen.updateAndGet(before -> Thread.currentThread().equals(stopping) ? now : before);
+            return now;
+        });
+        onCommit = () -> {
+            long now = nanos.addAndGet(Duration.ofSeconds(10).toNanos());
+            await().until(() -> seen.get() == now);
+        };
+        last.start();
+
+        last.stop(() -> false);
+
+        assertThat(Duration.ofNanos(nanos.get() - start)).hasSeconds(30);
+        assertThat(sql.queryForList("SELECT DISTINCT state FROM dispatch_workers", String.class))
+                .containsExactly("2");
+    }
+
+    @Test
+    void lastSaveEndsWhileOthersGoOnEnlisting() {
+        review();
+        enlist(FIRST, "w", 6_000);
+        onCommit = () -> enlist(FIRST, "late " + commits + " ", 6_000);
+
+        saveRest();
+
+        assertThat(sql.queryForList("SELECT name FROM dispatch_workers WHERE name LIKE 'w%'", String.class))
+                .hasSize(6_000);
+    }
+
+    @Test
+    void callWaitsForOneBatchOfABacklogAtMost() {
+        review();
+        RosterId called = new RosterId("g", 52);
+        Stream.of("a", "b", "c").forEach(kind -> enlist(new RosterId(kind, 0), "w", 3_000));
+        List<Integer> savedBefore = new ArrayList<>();
+        onCommit = () -> {
+            savedBefore.add(living());
+            if (savedBefore.size() == 1) {
+                enlist(called, "w", 1);
+                loop.requestSave(called.kind(), called.key());
+            }
+        };
+
+        review();
+
+        assertThat(savedBefore).containsExactly(0, 3_000, 6_001);
+        assertThat(living()).isEqualTo(9_001);
+    }
+
+    @Test
+    void laterSaveDoesNotHideThatLoadedRowsAreLost() {
+        Checkpoints.save(table, Map.of(FIRST, Checkpoints.workers("Ada", "Bob", "Eve")));
+        review();
+        review();
+
+        sql.update("DELETE FROM dispatch_workers");
+        enlist(FIRST, "new", 1);
+        loop.requestSave(FIRST.kind(), FIRST.key());
+        loop.step(false);
+        assertThat(living()).isOne();
+
+        review();
+        review();
+        assertThat(living()).isEqualTo(4);
+    }
+
+    @Test
+    @Slow
+    void oldEndDoesNotHideThatRowsAreLost() {
+        review();
+        cluster.keySet().forEach(id -> enlist(id, "w", 1));
+        enlist(FIRST, "ended", 1);
+        review();
+        roster(FIRST).terminate(UUID.randomUUID(), WorkerSelection.matching("ended"), LONG_AGO);
+        review();
+        commits.set(0);
+        IntStream.range(0, 3).forEach(check -> review());
+        assertThat(commits).hasValue(0);
+
+        sql.update("DELETE FROM dispatch_workers");
+
+        review();
+        review();
+        assertThat(living()).isEqualTo(7 * 53);
+    }
+
+    @Test
+    void manyEndsAreCountedToALimitAndDeletedInSteps() {
+        sql.update("""
+                WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 60000)
+                INSERT INTO dispatch_workers (kind, roster, name, state, enlisted_at, turn, took_millis, version, paused, failures, ended_at)
+                SELECT iif(n % 2, 'a', 'b'), 0, 'w' || n, '1', 0, 0, 0, 0, 0, 0, n FROM numbers""");
+        assertThat(store.reader().listEnded("a", "", 0, 0, 1).matching()).isEqualTo(10_000);
+        Set<RosterId> own = Set.of(new RosterId("a", 0), new RosterId("b", 0));
+        long now = System.currentTimeMillis();
+
+        EndedWorkerCleanup ends = new EndedWorkerCleanup(table::database);
+        ends.setRetention(Map.of("a", Duration.ofMillis(now), "b", Duration.ofMillis(now)), 29_000);
+        int batches = 0;
+        while (ends.runBatch(own, 200, now)) {
+            batches++;
+        }
+
+        assertThat(sql.queryForObject("SELECT min(ended_at) FROM dispatch_workers", Integer.class))
+                .isEqualTo(2_001);
+        assertThat(batches).isGreaterThan(2_000 / 200);
+        connections.set(0);
+        assertThat(ends.runBatch(own, 200, now + 1_000)).isFalse();
+        assertThat(connections).hasValue(0);
+    }
+
+    @Test
+    void frequentTurnIsSavedByTheNextReview() {
+        review();
+        enlist(FIRST, "w", 1);
+        review();
+        takeTurns(FIRST, 1);
+
+        review();
+
+        assertThat(sql.queryForList("SELECT state FROM dispatch_workers", String.class))
+                .containsExactly("2");
+    }
+
+    @Test
+    void endedWorkersFillTheHeapUntilTheyAreSaved() {
+        review();
+        enlist(FIRST, "w", 1_000);
+        long living = roster(FIRST).bytes().total();
+
+        terminate(FIRST, "");
+
+        assertThat(roster(FIRST).bytes().total()).isGreaterThan(living);
+        review();
+        assertThat(roster(FIRST).bytes().total()).isLessThan(living / 2);
+    }
+
+    @Test
+    void failingHousekeepingIsNoOutage() {
+        sql.update("DROP TABLE dispatch_keys");
+        review();
+        enlist(FIRST, "w", 1);
+
+        review();
+
+        assertThat(living()).isOne();
+        assertThat(status.failure()).isNull();
+    }
+
+    @Test
+    void largeCheckpointsAreSavedOneAtATimeAfterTheSmallOnes() {
+        review();
+        Map.of("a", 9_000, "b", 9_000, "c", 1).forEach((kind, count) -> {
+            enlist(new RosterId(kind, 0), "w", count);
+            loop.requestSave(kind, 0);
+        });
+
+        for (int saved : List.of(1, 9_001, 18_001)) {
+            loop.step(false);
+            assertThat(living()).isEqualTo(saved);
+        }
+    }
+
+    @Test
+    void lookupInAStoreThatFailsSaysWhy() {
+        isConnected = completedFuture(false);
+
+        assertThatThrownBy(() -> store.reader().findEnded("a", 0, "Ada", 0))
+                .isInstanceOf(WorkersUnavailableException.class)
+                .hasMessage("the store failed: Connection refused");
+    }
+
+    @Test
+    void stopSavesAllChangesOfAnotherInstance() {
+        load(OF_ANOTHER_INSTANCE);
+        enlist(OF_ANOTHER_INSTANCE, "w", 5_400);
+        start();
+
+        store.stop();
+
+        assertThat(living()).isEqualTo(5_400);
+    }
+
+    @Test
+    void endsWaitForTheirBackupsWhichAreAskedTogether() {
+        review();
+        List<RosterId> ids = List.of(FIRST, new RosterId("g", 52));
+        ids.forEach(id -> enlist(id, "w", 1));
+        review();
+        ids.forEach(id -> terminate(id, ""));
+
+        assertEndsWaitForBackups(this::review, 2);
+    }
+
+    @Test
+    void endsAtAnotherInstanceWaitForTheirBackups() {
+        load(OF_ANOTHER_INSTANCE);
+        enlist(OF_ANOTHER_INSTANCE, "w", 1);
+        loop(nanos::get).step(true);
+        terminate(OF_ANOTHER_INSTANCE, "");
+
+        assertEndsWaitForBackups(this::saveRest, 1);
+    }
+
+    @Test
+    void newWorkerIsSavedOnlyWhenTheBackupsHaveIt() {
+        review();
+        enlist(FIRST, "w", 1);
+        questionsForBackups.set(0);
+        backupsAnswer = new CompletableFuture<>();
+
+        CompletableFuture<Void> saved = inBackground(this::review);
+
+        await().until(() -> questionsForBackups.get() == 1);
+        int early = living();
+        backupsAnswer.complete(true);
+        saved.join();
+        assertThat(List.of(early, living())).containsExactly(0, 1);
+    }
+
+    private void assertEndsWaitForBackups(Runnable save, int ends) {
+        questionsForBackups.set(0);
+        backupsAnswer = new CompletableFuture<>();
+
+        CompletableFuture<Void> saved = inBackground(save);
+
+        await().until(() -> questionsForBackups.get() == ends);
+        assertThat(living()).isEqualTo(ends);
+        backupsAnswer.complete(true);
+        saved.join();
+        assertThat(living()).isZero();
+    }
+
+    @Test
+    @Slow
+    void rosterThatHasOverflowedIsSavedWhole() {
+        review();
+        enlist(FIRST, "old", 3);
+        review();
+        terminate(FIRST, "old");
+        enlist(FIRST, "new", 100);
+        enlist(FIRST, "brief", 66_000);
+        terminate(FIRST, "brief");
+        assertThat(roster(FIRST).summary().unsaved())
+                .as("the roster has forgotten ends")
+                .isLessThan(66_000);
+
+        review();
+
+        assertThat(living()).isEqualTo(100);
+        assertThat(roster(FIRST).summary().needsSave()).isFalse();
+    }
+
+    @Test
+    void storeThatHangsBeforeAnyRosterIsLoadedIsNotSafe() {
+        isConnected = new CompletableFuture<>();
+        start();
+        CompletableFuture<Void> loaded = inBackground(store::awaitLoaded);
+        await().until(() -> connections.get() > 0);
+
+        assertThat(status.isSafe(System.nanoTime() + Duration.ofSeconds(31).toNanos()))
+                .isFalse();
+        assertThat(loaded).isNotDone();
+
+        long hungUntil = System.nanoTime();
+        isConnected.complete(true);
+        loaded.join();
+        assertThat(cluster).hasSize(7 * 53);
+        await().until(() -> status.isSafe(hungUntil + StoreStatus.TOLERANCE.toNanos()));
+    }
+
+    @Test
+    void startDoesNotWaitForAStoreThatFails() {
+        load(FIRST);
+        connections.set(0);
+        isConnected = completedFuture(false);
+
+        assertThat(store.sampleStates("a")).isEmpty();
+        assertThat(store.sampleStates("b")).isEmpty();
+        assertThat(connections).hasValue(1);
+        enlist(FIRST, "w", 3);
+        start();
+        store.awaitLoaded();
+
+        assertThat(cluster).containsOnlyKeys(FIRST);
+        await().until(() -> status.unsaved() == 3);
+        isConnected = completedFuture(true);
+        await().until(() -> living() == 3 && status.failure() == null);
+    }
+}

@@ -1,0 +1,89 @@
+package dev.dispatch.engine.store.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.store.save.RosterRequests;
+import dev.dispatch.grid.roster.OutboxReceipt;
+import dev.dispatch.grid.roster.RosterId;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OutboxRelayTests {
+    private static final RosterId ROSTER = new RosterId("mails", 0);
+
+    private boolean isWritable = true;
+
+    @ParameterizedTest
+    @CsvSource({"true, 3", "false, 1"})
+    void restOfAPageWaitsIfTheGateClosesAfterItsFirstRow(boolean staysWritable, int applied) {
+        WorkerRoster roster = WorkerRoster.stored(Mark.NONE, 1);
+        Mark stored = Objects.requireNonNull(roster.checkpoint()).to();
+        roster.compare(Mark.NONE, stored, 0);
+        RosterRequests requests = mock();
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        when(requests.submit(any(), any(), anyLong())).then(call -> {
+            isWritable = staysWritable;
+            Function<RosterId, ApplyOutbox> command = call.getArgument(1);
+            return call.<Set<RosterId>>getArgument(0).isEmpty()
+                    ? Map.of()
+                    : Map.of(ROSTER, command.apply(ROSTER).run(roster));
+        });
+        OutboxRelay.Kind kind = mock();
+        when(kind.reserve(anyLong())).thenReturn(true);
+        when(kind.isWritable()).then(call -> isWritable);
+        List<PendingRow> page = IntStream.rangeClosed(1, 3)
+                .mapToObj(id -> row("Ada", id, id < 3))
+                .toList();
+
+        relay(page, kind).apply(Map.of(ROSTER, stored), requests);
+
+        assertThat(Objects.requireNonNull(roster.checkpoint()).receipts()).hasSize(applied);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30, 30", "900, 500"})
+    void rostersGetMoreTimeForALargerPageUpToALimit(int workers, long graceMillis) {
+        RosterRequests requests = mock();
+        when(requests.ask(any(), any())).thenReturn(new RosterRequests.Answers<>(Map.of(), Set.of()));
+        OutboxRelay.Kind kind = mock();
+        when(kind.reserve(anyLong())).thenReturn(true);
+        when(kind.isWritable()).thenReturn(true);
+        List<PendingRow> page = IntStream.rangeClosed(1, workers)
+                .mapToObj(id -> row("worker-" + id, id, false))
+                .toList();
+
+        relay(page, kind).apply(Map.of(ROSTER, Mark.NONE), requests);
+
+        verify(requests).submit(any(), any(), eq(graceMillis));
+    }
+
+    private static OutboxRelay relay(List<PendingRow> page, OutboxRelay.Kind kind) {
+        return new OutboxRelay(
+                (rosters, backoff) -> OutboxPage.of(page),
+                (rows, now) -> Set.of(),
+                Map.of(ROSTER.kind(), kind),
+                InstantSource.system());
+    }
+
+    private static PendingRow row(String name, int id, boolean isFollowed) {
+        NewWorker worker = new NewWorker(name, new byte[] {'1'}, Deadline.planned(0, 1));
+        return new PendingRow(ROSTER, new OutboxReceipt(name, id, 0), "ENLIST", worker, null, 1, isFollowed, false);
+    }
+}

@@ -1,0 +1,218 @@
+package dev.dispatch.engine.store.save;
+
+import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.FakeCluster;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.model.RosterCheckpoint;
+import dev.dispatch.engine.store.SimulatedRows;
+import dev.dispatch.engine.store.SimulatedTable;
+import dev.dispatch.grid.cluster.Meters;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.store.StoreLoop;
+import java.time.Instant;
+import java.util.Map;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.util.ReflectionUtils;
+
+/** Single steps of the loop, with one roster and a model of the database. */
+class CommitLoopTests {
+
+    private final FakeCluster cluster = new FakeCluster();
+    private final SimulatedRows rows = new SimulatedRows();
+    private final CommitStatus status = new CommitStatus(Meters.NONE);
+    private final CommitLoop loop = new CommitLoop(
+            table(),
+            DispatchProperties.Acknowledge.PREFER_STORED,
+            status,
+            ReflectionUtils::rethrowRuntimeException,
+            () -> Instant.ofEpochMilli(cluster.millis),
+            cluster::nanos);
+
+    private boolean readsFail;
+    private boolean writesFail;
+
+    @BeforeEach
+    void load() {
+        loop.connect(cluster.instances, cluster.acknowledgments, FakeCluster.unlimitedHeap());
+        loop.serve(Map.of(ROSTER.kind(), cluster.rosters));
+        review();
+    }
+
+    @Test
+    void lateRosterDoesNotHideAnOutage() {
+        enlist("Ada");
+        writesFail = true;
+        review();
+        review();
+
+        cluster.delayAnswersTo(SaveCommand.TakeCheckpoint.class);
+        review();
+        assertThat(status.outage()).isNotNull();
+
+        writesFail = false;
+        cluster.deliverAnswers();
+        review();
+        assertThat(status.outage()).isNull();
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void lateRosterDoesNotHoldUpTheCheckForLostRows() {
+        cluster.delayAnswersTo(RosterQuery.SelectWorkers.class);
+        enlist("Ada");
+
+        review();
+
+        assertThat(cluster.received).hasAtLeastOneElementOfType(RosterQuery.SelectWorkers.class);
+        assertThat(cluster.millis).isLessThan(2_500);
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void relayDoesNotDependOnALateSummary() {
+        Relay relay = mock();
+        loop.setRelay(relay);
+        cluster.delayAnswersTo(SaveCommand.Summarize.class);
+
+        loop.requestRelay();
+        review();
+
+        verify(relay).apply(eq(Map.of(ROSTER, rows.mark(ROSTER))), any());
+    }
+
+    @Test
+    void busyRelayWaitsForTheNextReview() {
+        Relay relay = mock();
+        when(relay.isBusy()).thenReturn(true);
+        review();
+        loop.setRelay(relay);
+
+        assertThat(loop.requestRelay()).isFalse();
+        loop.step(false);
+        verify(relay, never()).apply(any(), any());
+
+        review();
+        verify(relay).apply(any(), any());
+    }
+
+    @Test
+    void instanceThatMayNotActNoticesTheEndOfAnOutage() {
+        enlist("Ada");
+        writesFail = true;
+        review();
+        readsFail = true;
+        cluster.permit = Permit.denied("Cut off");
+        review();
+        assertThat(status.outage()).isNotNull();
+
+        readsFail = writesFail = false;
+        review();
+
+        assertThat(status.outage()).isNull();
+        assertThat(status.failure()).isNull();
+        assertThat(rows.workers).isEmpty();
+    }
+
+    @Test
+    void readsOfAnInstanceThatMayNotActDoNotEndAnOutageOfWrites() {
+        enlist("Ada");
+        writesFail = true;
+        review();
+        review();
+
+        cluster.permit = Permit.denied("Cut off");
+        review();
+
+        assertThat(status.outage()).isNotNull();
+    }
+
+    @Test
+    void shutdownSavesAgainIfTheStoreLosesRowsMeanwhile() {
+        enlist("Ada");
+        review();
+        enlist("Bob");
+        assertThat(loop.step(true)).isNotEqualTo(StoreLoop.DONE);
+
+        rows.workers.clear();
+        finishShutdown();
+
+        assertThat(rows.workers).containsOnlyKeys("Ada", "Bob");
+    }
+
+    @Test
+    void shutdownSavesCallsWhileItWaitsForARoster() {
+        cluster.delayAnswersTo(SaveCommand.QueueDeferredChanges.class);
+        enlist("Ada");
+        loop.requestSave(ROSTER.kind(), ROSTER.key());
+
+        assertThat(loop.step(true)).isNotEqualTo(StoreLoop.DONE);
+
+        assertThat(rows.workers).containsOnlyKeys("Ada");
+    }
+
+    @Test
+    void shutdownDoesNotWaitForChangesAfterItsStart() {
+        enlist("Ada");
+        loop.step(true);
+        enlist("Bob");
+
+        assertThat(loop.step(true)).isEqualTo(StoreLoop.DONE);
+        assertThat(rows.workers).containsKey("Ada");
+    }
+
+    private void enlist(String name) {
+        assertThat(FakeCluster.enlistCommand(name).run(cluster.roster())).isOne();
+    }
+
+    private void review() {
+        cluster.millis += 1_000;
+        loop.step(false);
+    }
+
+    private void finishShutdown() {
+        for (int steps = 0; loop.step(true) != StoreLoop.DONE; steps++) {
+            assertThat(steps).isLessThan(10);
+        }
+    }
+
+    private FencedTable table() {
+        SimulatedRows.Connection connection = new SimulatedRows.Connection() {
+            @Override
+            public <T> T read(Function<SimulatedRows, T> transaction) {
+                return execute(transaction, readsFail);
+            }
+
+            @Override
+            public <T> T write(Function<SimulatedRows, T> transaction) {
+                return execute(transaction, writesFail);
+            }
+        };
+        return new SimulatedTable(connection) {
+            @Override
+            public Outcome commit(long epoch, Map<RosterId, RosterCheckpoint> checkpoints, long now) {
+                return connection.write(stored -> stored.commit(epoch, checkpoints, now));
+            }
+        };
+    }
+
+    private <T> T execute(Function<SimulatedRows, T> transaction, boolean fails) {
+        if (fails) {
+            throw new StoreException("The store is away", false);
+        }
+        return transaction.apply(rows);
+    }
+}

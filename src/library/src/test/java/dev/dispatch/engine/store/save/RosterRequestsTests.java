@@ -1,0 +1,115 @@
+package dev.dispatch.engine.store.save;
+
+import static dev.dispatch.engine.cluster.FakeCluster.ROSTER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.engine.cluster.FakeCluster;
+import dev.dispatch.engine.cluster.protocol.SaveCommand;
+import dev.dispatch.engine.model.Mark;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.store.ServedRosters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.springframework.util.ReflectionUtils;
+
+/** What becomes of a request that its roster has not answered in time. */
+class RosterRequestsTests {
+
+    private final FakeCluster cluster = new FakeCluster();
+
+    private final RosterRequests requests;
+
+    RosterRequestsTests() {
+        ServedRosters rosters = new ServedRosters();
+        rosters.serve(Map.of(ROSTER.kind(), cluster.rosters));
+        requests = new RosterRequests(
+                rosters, () -> cluster.permit, ReflectionUtils::rethrowRuntimeException, cluster::nanos);
+        cluster.entry.setValue(WorkerRoster.stored(Mark.NONE, 1));
+        cluster.delayAnswersTo(SaveCommand.Summarize.class);
+    }
+
+    @Test
+    void lateRosterIsWaitedForOnlyOnce() {
+        assertThat(askAt(0)).isFalse();
+        assertThat(cluster.millis).isEqualTo(100);
+
+        assertThat(askAt(200)).isFalse();
+        assertThat(cluster.millis).isEqualTo(200);
+        assertThat(requests.isIncomplete()).isTrue();
+    }
+
+    @Test
+    void commandWithMuchWorkIsWaitedForLonger() {
+        requests.beginStep();
+
+        assertThat(requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize(), 500))
+                .isEmpty();
+        assertThat(cluster.millis).isEqualTo(500);
+    }
+
+    @Test
+    void lossOfAnInstanceEndsTheLongerWait() {
+        cluster.duringWait = () -> cluster.permit = Permit.PENDING;
+        requests.beginStep();
+
+        assertThat(requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize(), 500))
+                .isEmpty();
+        assertThat(cluster.millis).isEqualTo(100);
+    }
+
+    @Test
+    void nextStepGetsTheLateAnswerEvenAfterALongStep() {
+        askAt(0);
+        cluster.deliverAnswers();
+
+        assertThat(askAt(60_000)).isTrue();
+        assertThat(cluster.received).hasSize(1);
+        assertThat(requests.isIncomplete()).as("the answer may be outdated").isTrue();
+    }
+
+    @Test
+    void lateAnswerIsDroppedIfNoStepAsksForIt() {
+        askAt(0);
+        cluster.deliverAnswers();
+        cluster.millis = 4_000;
+        requests.beginStep();
+
+        assertThat(askAt(4_100)).isTrue();
+        assertThat(cluster.received).hasSize(2);
+        assertThat(requests.isIncomplete()).isFalse();
+    }
+
+    @Test
+    void lateAnswerIsDroppedAfterTheLossOfAnInstance() {
+        askAt(0);
+        cluster.deliverAnswers();
+        cluster.permit = Permit.granted(2, 2);
+
+        assertThat(askAt(200)).isTrue();
+        assertThat(cluster.received).hasSize(2);
+    }
+
+    @Test
+    void unansweredRequestIsRepeatedWithBackoff() {
+        List<Long> sentAt = new ArrayList<>();
+        for (long millis = 0; millis <= 10_000; millis += 500) {
+            askAt(millis);
+            if (cluster.received.size() > sentAt.size()) {
+                sentAt.add(millis);
+            }
+        }
+
+        assertThat(sentAt).containsExactly(0L, 1_000L, 3_000L, 9_000L);
+    }
+
+    /** Begins a step, and returns whether the roster's answer is there. */
+    private boolean askAt(long millis) {
+        cluster.millis = millis;
+        requests.beginStep();
+        return requests.submit(List.of(ROSTER), id -> new SaveCommand.Summarize())
+                .containsKey(ROSTER);
+    }
+}

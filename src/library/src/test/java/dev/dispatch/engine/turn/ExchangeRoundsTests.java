@@ -1,0 +1,61 @@
+package dev.dispatch.engine.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.grid.roster.Roster;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ExchangeRoundsTests {
+    private static final long NOW = VirtualTime.START;
+
+    private final ExchangeRounds rounds = new ExchangeRounds();
+
+    private void roundAfter(int turns, long pause) {
+        for (int turn = 0; turn < turns; turn++) {
+            rounds.recordTurn(NOW + pause, NOW);
+        }
+        assertThat(rounds.advance(NOW, NOW)).isEqualTo(NOW);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 60000, 0", "80, 60000, 80", "5000, 60000, 125", "5000, 160, 10", "5000, 0, 0", "5000, -700, 0"})
+    void spacingGrowsWithLoadAndPause(int turns, long pause, long spacing) {
+        roundAfter(turns, pause);
+
+        assertThat(rounds.nextRoundAt()).isEqualTo(NOW + spacing);
+    }
+
+    @Test
+    void deadlineAfterARoundWaitsForTheNextOne() {
+        roundAfter(5_000, 60_000);
+
+        assertThat(rounds.advance(NOW + 1, NOW + 124)).isEqualTo(NOW);
+        assertThat(rounds.advance(NOW + 1, NOW + 125)).isEqualTo(NOW + 125);
+    }
+
+    @Test
+    void noRoundBeginsWithoutAReason() {
+        roundAfter(5_000, 60_000);
+
+        assertThat(rounds.advance(Roster.NEVER, NOW + 490)).isEqualTo(NOW);
+        assertThat(rounds.advance(NOW + 500, NOW + 500)).isEqualTo(NOW + 500);
+    }
+
+    @Test
+    void nothingIsServedEarlyAfterTheClockSteppedBack() {
+        roundAfter(5_000, 60_000);
+
+        assertThat(rounds.advance(Roster.NEVER, NOW - 300)).isEqualTo(NOW - 300);
+    }
+
+    @Test
+    void kindThatBecomesQuietNoLongerWaits() {
+        roundAfter(5_000, 60_000);
+
+        rounds.advance(NOW + 2_000, NOW + 2_000);
+
+        assertThat(rounds.nextRoundAt()).isEqualTo(NOW + 2_000);
+    }
+}

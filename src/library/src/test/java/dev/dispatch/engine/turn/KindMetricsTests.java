@@ -1,0 +1,59 @@
+package dev.dispatch.engine.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.model.TurnResult;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.grid.cluster.Meters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KindMetricsTests {
+    @ParameterizedTest
+    @CsvSource({
+        "false, COMPLETED, dispatch.workers.turns completed",
+        "false, POSTPONED, ''",
+        "true, COMPLETED, dispatch.messages.attempts completed",
+        "true, POSTPONED, dispatch.messages.attempts postponed"
+    })
+    void messagesAndPostponedAttemptsAreNotTurns(boolean isMessage, TurnResult.Outcome outcome, String timer) {
+        List<String> recorded = new ArrayList<>();
+        Meters meters = new Meters() {
+            @Override
+            public LongConsumer timer(String name, String description, String... tags) {
+                return nanos -> recorded.add(name + " " + tags[tags.length - 1]);
+            }
+        };
+        WorkerKind<?> kind = mock();
+        when(kind.receives()).thenReturn(true);
+        RunningTurn<?> turn = mock(RETURNS_DEEP_STUBS);
+        when(turn.isMessage()).thenReturn(isMessage);
+        when(turn.result().outcome()).thenReturn(outcome);
+
+        new KindMetrics(meters, kind, () -> WorkerRoster.Count.NONE).count(turn, 0);
+
+        assertThat(String.join(", ", recorded)).isEqualTo(timer);
+    }
+
+    @Test
+    void gaugesOfAScrapeShareOneFreshScan() {
+        AtomicLong nanos = new AtomicLong();
+        SharedScan<Integer> scan = new SharedScan<>(new AtomicInteger()::incrementAndGet, nanos::get);
+
+        assertThat(Stream.of("alive", "paused", "alive", "paused").map(scan::read))
+                .containsExactly(1, 1, 2, 2);
+        nanos.set(TimeUnit.SECONDS.toNanos(1));
+        assertThat(scan.read("failing")).isEqualTo(3);
+    }
+}

@@ -1,0 +1,228 @@
+package dev.dispatch.engine.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.RosterNews;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.KeyCheck;
+import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.model.mailbox.StoredKeys;
+import dev.dispatch.engine.model.state.MessageCodec;
+import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.registry.RosterQuery.SweepReport;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Receiver;
+import dev.dispatch.worker.Schedule;
+import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.WorkerMessage;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import tools.jackson.databind.json.JsonMapper;
+
+/** A turn loop with one real roster and a manual clock. Its receiver appends each note to the state. Set the fields before {@link #start}. */
+final class LoopFixture {
+    static final int ROSTER = 7;
+
+    private static final UUID PROCESS = new UUID(0, 1);
+    private static final StateCodec<String> STATES =
+            new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(String.class));
+    private static final MessageCodec NOTES = MessageCodec.of(JsonMapper.shared(), Note.class);
+
+    record Note(String text, @Nullable String idempotencyKey) implements WorkerMessage<String> {}
+
+    interface Action {
+        void run(Turn turn) throws Exception;
+    }
+
+    final WorkerRoster roster = new WorkerRoster();
+    /** How much of {@link #now} comes from steps of the wall clock. */
+    long clockStep;
+
+    final KindRosterClient client = mock(KindRosterClient.class, RETURNS_DEEP_STUBS);
+    final Map<String, String> settings = new HashMap<>();
+    final List<RosterNews> news = new ArrayList<>();
+    long now = VirtualTime.START;
+    int exchanges;
+    Action onTurn = turn -> {};
+    Action onMessage = turn -> {};
+    Runnable afterExchange = () -> {};
+    Function<String, Schedule> schedule = state -> Schedule.never();
+    UnaryOperator<WorkerKind<String>> variant = UnaryOperator.identity();
+    Executor threads = Runnable::run;
+    Permit permit = Permit.ALWAYS;
+
+    @Nullable
+    Committer committer;
+
+    @Nullable
+    StoredKeys keys;
+
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private @Nullable TurnLoop<String> loop;
+
+    private final Receiver<String, Note> receiver = new Receiver<>() {
+        @Override
+        public String receive(String state, Note note, Turn turn) throws Exception {
+            onMessage.run(turn);
+            return state + note.text();
+        }
+
+        @Override
+        public String turn(String state, Turn turn) throws Exception {
+            onTurn.run(turn);
+            return state + "T";
+        }
+
+        @Override
+        public String initial(String name) {
+            return "";
+        }
+
+        @Override
+        public Schedule schedule(String state) {
+            return schedule.apply(state);
+        }
+    };
+
+    WorkerKind<String> kind() {
+        WorkerSettings bound =
+                new Binder(new MapConfigurationPropertySource(settings)).bindOrCreate("", WorkerSettings.class);
+        return new WorkerKind<>("notes", () -> receiver, STATES, bound).withMessages(NOTES);
+    }
+
+    TurnLoop<String> start() {
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
+        gate.setPermitSource(() -> permit);
+        when(client.gate()).thenReturn(gate);
+        when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now - clockStep));
+        when(client.instances().clusterTime()).then(call -> now - clockStep);
+        when(client.instances().process()).thenReturn(PROCESS);
+        when(client.instances().self().id()).thenReturn(PROCESS);
+        when(client.instances().host()).thenReturn("web-1");
+        when(client.instances().processes()).thenReturn(Set.of(PROCESS));
+        when(client.rosters().own()).thenReturn(Set.of(ROSTER));
+        when(client.rosters().sweep(any()))
+                .thenReturn(CompletableFuture.completedStage(Map.of(ROSTER, new SweepReport(0, Roster.NEVER, true))));
+        when(client.rosters().exchange(eq(ROSTER), any(), any())).then(call -> {
+            exchanges++;
+            Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
+            afterExchange.run();
+            return CompletableFuture.completedStage(answer);
+        });
+        TurnLoop<String> started = new TurnLoop<>(
+                variant.apply(kind()),
+                client,
+                committer,
+                () -> Instant.ofEpochMilli(now),
+                task -> threads.execute(task),
+                List.of(),
+                null,
+                mock(),
+                error -> {
+                    throw new AssertionError(error);
+                },
+                keys,
+                (kind, key, latest) -> news.add(latest));
+        loop = started;
+        started.simulate(() -> isWoken.set(true));
+        started.takeTurns();
+        settle();
+        return started;
+    }
+
+    /** Steps while something wakes the loop. The clock stands still. */
+    void settle() {
+        for (int steps = 0; isWoken.getAndSet(false); steps++) {
+            assertThat(steps).as("steps without a pause").isLessThan(1_000);
+            Objects.requireNonNull(loop).step();
+        }
+    }
+
+    void pass(long millis) {
+        long end = now + millis;
+        do {
+            settle();
+            long pause = Objects.requireNonNull(loop).step();
+            now = isWoken.get() ? now : Math.min(end, now + pause);
+            isWoken.set(true);
+        } while (now < end);
+        settle();
+    }
+
+    void enlist(String name) {
+        roster.enlist(
+                UUID.randomUUID(),
+                NewWorkers.of(List.of(Objects.requireNonNull(kind().initialWorker(name, now)))),
+                now);
+    }
+
+    void send(String text) {
+        send(text, null);
+    }
+
+    void send(String text, @Nullable String key) {
+        send(kind().newMessage("Ada", new Note(text, key), now, null));
+    }
+
+    void call(String text) {
+        send(kind().newMessage("Ada", new Note(text, null), now, new Message.Caller(PROCESS, 1)));
+    }
+
+    void send(Message message) {
+        roster.messages().send(message, kind().initialWorker(message.name(), now), KeyCheck.NONE, 1_000, now);
+    }
+
+    WorkerSnapshot ada() {
+        return roster.living().stream()
+                .filter(worker -> worker.name().equals("Ada"))
+                .findAny()
+                .orElseThrow();
+    }
+
+    String state() {
+        return STATES.read(WorkerEntry.of(ada()).state()).state();
+    }
+
+    Envelope firstMessage() {
+        return roster.mailOperations().mailbox("Ada").iterator().next();
+    }
+
+    List<Envelope> deadLetters() {
+        return news.stream().flatMap(each -> each.deadLetters().stream()).toList();
+    }
+
+    List<Reply> replies() {
+        return news.stream().flatMap(each -> each.replies().stream()).toList();
+    }
+}

@@ -1,0 +1,110 @@
+package dev.dispatch.engine.turn;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.protocol.Committer;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
+import dev.dispatch.worker.MessageRejectedException;
+import dev.dispatch.worker.Schedule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** When the turn loop exchanges for messages, and what it does with the news. */
+class MessageExchangeTests {
+    private final LoopFixture loop = new LoopFixture();
+
+    @Test
+    void messagesDoNotWaitForTheRoundsOfABusyKind() {
+        loop.schedule = state -> Schedule.every(Duration.ofHours(1));
+        loop.enlist("Ada");
+        IntStream.range(0, 150).forEach(number -> loop.enlist("Site " + number));
+        loop.start();
+        loop.pass(130);
+        List<Runnable> slowThreads = new ArrayList<>();
+        loop.threads = slowThreads::add;
+
+        for (String state : List.of("Ta", "Taa", "Taaa")) {
+            loop.pass(1);
+            loop.send("a");
+            loop.settle();
+            slowThreads.forEach(Runnable::run);
+            slowThreads.clear();
+            loop.settle();
+            assertThat(loop.state()).isEqualTo(state);
+        }
+
+        loop.enlist("Bob");
+        loop.settle();
+        assertThat(slowThreads).as("a scheduled turn still waits for its round").isEmpty();
+    }
+
+    @Test
+    void sendsCostFewExchangesWithoutCapacityAndNewsStillArrive() {
+        loop.settings.put("limit", "1");
+        loop.threads = task -> {};
+        loop.send(loop.kind().newMessage("Bob", new LoopFixture.Note("b", null), loop.now, null));
+        loop.start();
+        loop.exchanges = 0;
+
+        for (int i = 0; i < 50; i++) {
+            loop.send("a");
+            loop.pass(5);
+        }
+        loop.roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Ada"), loop.now);
+        loop.pass(1_000);
+
+        assertThat(loop.exchanges).isLessThan(6);
+        assertThat(loop.deadLetters()).hasSize(50);
+    }
+
+    @Test
+    void rejectionCountsDuringAHandover() {
+        loop.onMessage = turn -> {
+            throw new MessageRejectedException("Closed");
+        };
+        loop.start().beginStop();
+
+        loop.send("a");
+        loop.pass(1_000);
+
+        assertThat(loop.deadLetters()).hasSize(1);
+    }
+
+    @Test
+    void droppedAnswerStillBringsItsNews() {
+        loop.onMessage = turn -> {
+            loop.afterExchange = () -> loop.permit = Permit.PENDING;
+            throw new MessageRejectedException("Closed");
+        };
+        loop.send("a");
+        loop.start();
+
+        assertThat(loop.deadLetters()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREFER_STORED,, 0", "PREFER_STORED, No connection, 1", "MEMORY,, 1"})
+    void repliesArePassedOnUnlessASaveSendsThem(Acknowledge acknowledge, @Nullable String outage, int replies) {
+        Committer committer = mock();
+        when(committer.outage()).thenReturn(outage);
+        when(loop.client.properties().store().acknowledge()).thenReturn(acknowledge);
+        loop.committer = committer;
+        loop.call("a");
+        loop.start();
+
+        verify(committer).requestSave("notes", LoopFixture.ROSTER);
+        assertThat(loop.replies()).hasSize(replies);
+    }
+}

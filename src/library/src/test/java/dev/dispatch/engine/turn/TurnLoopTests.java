@@ -1,0 +1,619 @@
+package dev.dispatch.engine.turn;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.ArgumentMatchers.argThat;
+import static org.mockito.ArgumentMatchers.contains;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.atLeastOnce;
+import static org.mockito.Mockito.atMost;
+import static org.mockito.Mockito.clearInvocations;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.dispatch.engine.cluster.KindRosterClient;
+import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.model.Exchange;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.NewWorkers;
+import dev.dispatch.engine.model.RosterNews;
+import dev.dispatch.engine.model.TurnResults;
+import dev.dispatch.engine.model.WorkerEntry;
+import dev.dispatch.engine.model.WorkerEntry.Deadline;
+import dev.dispatch.engine.model.WorkerRoster;
+import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.turn.pool.ApplicationPool;
+import dev.dispatch.engine.turn.pool.PoolGate;
+import dev.dispatch.engine.turn.pool.PoolLimit;
+import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.cluster.Instance;
+import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.registry.RosterQuery.SweepReport;
+import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.roster.Roster;
+import dev.dispatch.grid.roster.WorkerSelection;
+import dev.dispatch.grid.roster.WorkerSnapshot;
+import dev.dispatch.worker.Worker;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.mockito.ArgumentCaptor;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import tools.jackson.databind.json.JsonMapper;
+
+class TurnLoopTests {
+    private static final UUID PROCESS = new UUID(0, 1);
+    private static final Map<Integer, SweepReport> LOADED = Map.of(7, new SweepReport(1, 0, true));
+
+    private final KindRosterClient client = mock(KindRosterClient.class, RETURNS_DEEP_STUBS);
+    private boolean isSuspended;
+    private volatile Instant now = Instant.ofEpochMilli(VirtualTime.START);
+    private Worker<String> worker = (state, turn) -> state;
+    private final KindMetrics metrics = mock();
+    private Executor threads = task -> new FutureTask<>(task, null).run();
+    private Permit permit = Permit.ALWAYS;
+    private List<PoolGate> gates = List.of();
+    private @Nullable RateLimit<RunningTurn<?>> rate;
+
+    /** A loop with one roster. Its turns run in the test's thread, which an error does not end. */
+    private TurnLoop<String> loop(CompletionStage<Map<Integer, SweepReport>> sweep) {
+        Gate gate = new Gate(1, () -> 1, () -> Instance.State.ACTIVE);
+        gate.setPermitSource(() -> permit);
+        gate.setFreezeCheck(() -> isSuspended);
+        when(client.gate()).thenReturn(gate);
+        when(client.nanoTime()).thenReturn(() -> TimeUnit.MILLISECONDS.toNanos(now.toEpochMilli()));
+        when(client.instances().clusterTime()).then(call -> now.toEpochMilli());
+        when(client.instances().process()).thenReturn(PROCESS);
+        when(client.instances().host()).thenReturn("web-1");
+        when(client.instances().processes()).thenReturn(Set.of(PROCESS));
+        when(client.rosters().own()).thenReturn(Set.of(7));
+        when(client.rosters().sweep(any())).thenReturn(sweep);
+        // On a busy machine, the clock of a test can run far ahead of a turn in another thread
+        WorkerSettings settings = new Binder(new MapConfigurationPropertySource(Map.of("timeout", "1d")))
+                .bindOrCreate("", WorkerSettings.class);
+        StateCodec<String> codec =
+                new StateCodec<>(JsonMapper.shared(), JsonMapper.shared().constructType(String.class));
+        TurnLoop<String> loop = new TurnLoop<>(
+                new WorkerKind<>("sites", () -> worker, codec, settings),
+                client,
+                null,
+                () -> now,
+                threads,
+                gates,
+                rate,
+                metrics,
+                mock(),
+                null,
+                NewsListener.NONE);
+        loop.takeTurns();
+        return loop;
+    }
+
+    private void run(TurnLoop<String> loop, int millis) {
+        for (int passed = 0; passed < millis; passed += 100) {
+            loop.step();
+            now = now.plusMillis(100);
+        }
+    }
+
+    /** The loop's roster, with workers that are due. */
+    private WorkerRoster rosterOf(int workers) {
+        WorkerRoster roster = new WorkerRoster();
+        List<NewWorker> due = IntStream.range(0, workers)
+                .mapToObj(number -> new NewWorker("Site " + number, "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1)))
+                .toList();
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(due), 0);
+        when(client.instances().self().id()).thenReturn(PROCESS);
+        when(client.rosters().exchange(eq(7), any(), any()))
+                .then(call ->
+                        CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))));
+        return roster;
+    }
+
+    private static Stream<WorkerEntry> entries(WorkerRoster roster) {
+        return Stream.of(roster.extras().entries());
+    }
+
+    /** What a loop asks of its only roster, after a sweep has reported this. */
+    private Exchange.@Nullable Request requestAfter(Map<Integer, SweepReport> sweep) {
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(sweep));
+        when(client.instances().processes())
+                .thenReturn(Set.of(PROCESS, new UUID(0, 2)))
+                .thenReturn(Set.of(PROCESS));
+
+        loop.step();
+        loop.step(); // repeats its exchange, as a process has gone
+
+        ArgumentCaptor<Exchange> sent = ArgumentCaptor.captor();
+        verify(client.rosters(), times(2)).exchange(eq(7), sent.capture(), any());
+        return sent.getValue().request();
+    }
+
+    @Test
+    void sweepsDoNotPileUpWhileRostersAreSlow() {
+        run(loop(new CompletableFuture<>()), 4_000);
+        verify(client.rosters(), times(2)).sweep(any());
+    }
+
+    /** Steps only when the loop asks for it, as its thread does. */
+    private int stepsIn(TurnLoop<String> loop, long millis) {
+        AtomicBoolean isWoken = new AtomicBoolean();
+        loop.simulate(() -> isWoken.set(true));
+        int steps = 0;
+        for (Instant end = now.plusMillis(millis); now.isBefore(end); steps++) {
+            long pause = loop.step();
+            now = now.plusMillis(isWoken.getAndSet(false) ? 0 : pause);
+        }
+        return steps;
+    }
+
+    @Test
+    void loopAtRestSleepsUntilARosterWakesIt() {
+        WorkerRoster roster = rosterOf(0);
+        TurnLoop<String> loop =
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(0, Roster.NEVER, true))));
+        stepsIn(loop, 30_000);
+        assertThat(stepsIn(loop, 60_000)).isLessThanOrEqualTo(12);
+        AtomicBoolean isWoken = new AtomicBoolean();
+        loop.simulate(() -> isWoken.set(true));
+
+        NewWorker due = new NewWorker("Site", "\"new\"".getBytes(UTF_8), Deadline.planned(0, 1));
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(due)), 0);
+        while (isWoken.getAndSet(false)) {
+            loop.step();
+        }
+
+        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void loopPollsWhileTurnsWaitForThreadsThatDoNotWakeIt() {
+        rosterOf(300);
+        threads = task -> {};
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        stepsIn(loop, 5_000);
+
+        assertThat(stepsIn(loop, 1_000)).isGreaterThanOrEqualTo(50);
+    }
+
+    @Test
+    void rostersWithABacklogShareTheThreads() {
+        Map<Integer, SweepReport> rosters =
+                IntStream.range(0, 8).boxed().collect(Collectors.toMap(key -> key, key -> new SweepReport(1, 0, true)));
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(rosters));
+        when(client.rosters().own()).thenReturn(rosters.keySet());
+        Exchange.Answer backlog =
+                new Exchange.Answer(List.of(), new long[0], 0, 0, false, false, 0, true, RosterNews.NONE);
+        // Each roster answers once. Its second exchange stays in flight, and so keeps the threads that it has reserved
+        Set<Integer> answered = new HashSet<>();
+        List<Integer> reserved = new ArrayList<>();
+        when(client.rosters().exchange(anyInt(), any(), any())).then(call -> {
+            if (answered.add(call.getArgument(0))) {
+                return CompletableFuture.completedStage(backlog);
+            }
+            Exchange exchange = call.getArgument(1);
+            reserved.add(Objects.requireNonNull(exchange.request()).limit());
+            return new CompletableFuture<>();
+        });
+
+        run(loop, 500);
+
+        assertThat(reserved).hasSize(8).allMatch(turns -> turns > 0);
+    }
+
+    @Test
+    void scatteredDeadlinesShareExchangesAndNoTurnIsEarly() {
+        WorkerRoster roster = rosterOf(2_000);
+        SplittableRandom random = new SplittableRandom(47);
+        LongSummaryStatistics lateness = new LongSummaryStatistics();
+        worker = (state, turn) -> {
+            if (turn.dueAt().toEpochMilli() > 0) {
+                lateness.accept(Duration.between(turn.dueAt(), now).toMillis());
+            }
+            turn.next(Duration.ofMillis(random.nextInt(2_000, 6_000)));
+            return state;
+        };
+        TurnLoop<String> loop =
+                loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(1, Roster.NEVER, true))));
+        stepsIn(loop, 5_000);
+        clearInvocations(client.rosters());
+
+        stepsIn(loop, 10_000);
+
+        assertThat(roster.living()).allMatch(each -> each.turns() >= 3);
+        assertThat(lateness.getMin()).isNotNegative();
+        assertThat(lateness.getMax()).isLessThanOrEqualTo(ExchangeRounds.MAX_SPACING_MILLIS);
+        verify(client.rosters(), atMost(100)).exchange(eq(7), any(), any());
+    }
+
+    @Test
+    void turnsOfAnExchangeDoNotBeginIfAnInstanceWasLostMeanwhile() {
+        WorkerRoster roster = rosterOf(1);
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        Permit next = Permit.granted(2, 2);
+        KindRosters rosters = client.rosters();
+        doAnswer(call -> {
+                    Exchange.Answer answer = roster.exchange(call.getArgument(1), call.getArgument(2));
+                    permit = answer.due().isEmpty() || permit.equals(next) ? permit : Permit.PENDING;
+                    return CompletableFuture.completedStage(answer);
+                })
+                .when(rosters)
+                .exchange(eq(7), any(), any());
+        AtomicInteger turns = new AtomicInteger();
+        worker = (state, turn) -> "turn " + turns.incrementAndGet();
+
+        run(loop, 2_000);
+        assertThat(permit).isEqualTo(Permit.PENDING);
+        assertThat(turns).hasValue(0);
+
+        permit = next;
+        run(loop, 500);
+        assertThat(turns).hasValueGreaterThan(0);
+    }
+
+    @Test
+    void exchangeWithoutAnAnswerIsRepeatedSoonAndThenLessOften() {
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+
+        run(loop, 2_500);
+        verify(client.rosters(), times(2)).exchange(eq(7), any(), any());
+
+        run(loop, 30_000);
+        verify(client.rosters(), times(4)).exchange(eq(7), any(), any());
+    }
+
+    @Test
+    void turnRunsAgainIfAnErrorEndsItsThread() {
+        WorkerRoster roster = rosterOf(1);
+        worker = (state, turn) -> {
+            worker = (again, second) -> "done";
+            throw new IllegalStateException() {
+                @Override
+                public String getMessage() {
+                    throw new OutOfMemoryError();
+                }
+            };
+        };
+
+        run(loop(CompletableFuture.completedStage(LOADED)), 3_000);
+
+        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+    }
+
+    @Test
+    void rateSpacesAttemptsAndRetriesWhichWaitInTheirRoster() {
+        WorkerRoster roster = rosterOf(3);
+        List<Long> begins = new ArrayList<>();
+        worker = (state, turn) -> {
+            begins.add(now.toEpochMilli());
+            throw new IOException("Status 503");
+        };
+        rate = new RateLimit<>("sites", 0.5, new ConcurrentHashMap<>(), () -> now, Runnable::run, mock());
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+
+        while (now.toEpochMilli() < VirtualTime.START + 11_000) {
+            now = now.plusMillis(Math.min(loop.step(), 20));
+            assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSizeLessThan(2);
+        }
+
+        assertThat(begins).hasSize(6);
+        IntStream.range(1, 6)
+                .forEach(i -> assertThat(begins.get(i) - begins.get(i - 1)).isBetween(1_970L, 2_030L));
+        verify(metrics, atLeastOnce()).report(anyInt(), anyLong(), contains("dispatch.workers.sites.rate"), anyLong());
+    }
+
+    @Test
+    void turnsThatWaitForAPoolKeepTheirTimeoutAndMostStayInTheirRoster() {
+        WorkerRoster roster = rosterOf(100);
+        AtomicInteger active = new AtomicInteger(4);
+        gates = List.of(new PoolGate(
+                new ApplicationPool("dataSource", List.of("key"), () -> 4, active::get, () -> 0), () -> now));
+        // A turn of another kind takes the guaranteed place, and never ends
+        var unused = new PoolLimit(gates, 1, () -> now).openTicket();
+        TransactionSynchronizationManager.getResource("key");
+        Set<Thread> begun = ConcurrentHashMap.newKeySet();
+        worker = (state, turn) -> {
+            begun.add(Thread.currentThread());
+            TransactionSynchronizationManager.getResource("key");
+            return state;
+        };
+        threads = new SimpleAsyncTaskExecutor();
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        await().pollInterval(Duration.ofMillis(1)).until(() -> loop.step() > 0 && begun.size() == 8);
+        await().until(() ->
+                begun.stream().allMatch(thread -> thread.getState().name().endsWith("WAITING")));
+
+        run(loop, 2_000);
+        now = now.plus(Duration.ofDays(2));
+        run(loop, 2_000);
+
+        assertThat(entries(roster).filter(entry -> entry.attempt() != null)).hasSize(8);
+        verify(metrics, atLeastOnce()).report(anyInt(), anyLong(), contains("'dataSource'"), anyLong());
+        active.set(0);
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            now = now.plusMillis(loop.step());
+            return roster.living().stream().allMatch(each -> each.turns() == 1);
+        });
+        verify(metrics, never()).count(argThat(turn -> turn.result().isFailure() || turn.isTimedOut()), anyLong());
+    }
+
+    @Test
+    void retriesSpreadOverTheSecondHalfOfTheirPauseAlsoAtTheLongest() {
+        WorkerRoster roster = rosterOf(200);
+        worker = (state, turn) -> {
+            throw new IOException("Status 503");
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(Map.of(7, new SweepReport(200, 0, true))));
+
+        for (int attempt = 1; attempt <= 14; attempt++) {
+            int failed = attempt;
+            now = now.plus(Duration.ofHours(1));
+            long failedAt = now.toEpochMilli();
+            stepsIn(loop, 400);
+            assertThat(entries(roster)).allMatch(entry -> entry.failedAttempts() == failed);
+
+            long pause = Math.min(1_000L << (attempt - 1), 3_600_000);
+            Map<Long, Long> byTenth = roster.living().stream()
+                    .collect(Collectors.groupingBy(
+                            each -> Math.min(9, (each.nextTurnAt() - failedAt) * 10 / pause), Collectors.counting()));
+            assertThat(roster.living()).allMatch(each -> each.nextTurnAt() <= failedAt + pause);
+            assertThat(byTenth)
+                    .containsOnlyKeys(5L, 6L, 7L, 8L, 9L)
+                    .allSatisfy((tenth, count) -> assertThat(count).isBetween(20L, 60L));
+        }
+    }
+
+    @Test
+    void loadedRosterIsAskedForTurns() {
+        assertThat(requestAfter(LOADED))
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 8, false, false, false, false));
+    }
+
+    @Test
+    void rosterThatIsNotLoadedIsAskedForNoTurns() {
+        assertThat(requestAfter(Map.of()))
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 0, false, false, false, false));
+    }
+
+    @Test
+    void suspendedInstanceTakesNoTurnsAndTellsItsRostersThatItMayBeOutnumbered() {
+        isSuspended = true;
+        assertThat(requestAfter(LOADED))
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), true, 0, false, false, false, false));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stays", "is replaced", "moves away"})
+    void waitingTurnsOfPausedAndTerminatedWorkersNeverBegin(String fateOfRoster) {
+        WorkerRoster first = rosterOf(2);
+        List<Runnable> slowThreads = new ArrayList<>();
+        threads = slowThreads::add;
+        List<String> begun = new ArrayList<>();
+        worker = (state, turn) -> {
+            begun.add(turn.name());
+            return state;
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        run(loop, 500);
+        assertThat(entries(first)).allMatch(entry -> entry.attempt() != null);
+        boolean stays = fateOfRoster.equals("stays");
+        WorkerRoster roster = stays ? first : WorkerRoster.of(first.snapshot(), first.extras());
+        KindRosters rosters = client.rosters();
+        doAnswer(call -> CompletableFuture.completedStage(roster.exchange(call.getArgument(1), call.getArgument(2))))
+                .when(rosters)
+                .exchange(eq(7), any(), any());
+
+        roster.control(UUID.randomUUID(), WorkerSelection.matching("Site 0"), WorkerRoster.Control.PAUSE, 1);
+        roster.terminate(UUID.randomUUID(), WorkerSelection.matching("Site 1"), 1);
+        if (!stays) {
+            when(rosters.own()).thenReturn(fateOfRoster.equals("moves away") ? Set.of() : Set.of(7));
+            loop.noticeChange();
+            run(loop, 1_000);
+        }
+        slowThreads.forEach(Runnable::run);
+        run(loop, 500);
+
+        assertThat(begun).isEmpty();
+        assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
+        assertThat(roster.extras().orphans()).isEmpty();
+    }
+
+    @Test
+    void turnThatOutlastsAGracefulStopIsRepeatedAfterItAndCountsAsNoCrash() {
+        WorkerRoster first = rosterOf(1);
+        Semaphore answer = new Semaphore(0);
+        worker = (state, turn) -> {
+            answer.acquireUninterruptibly();
+            return state;
+        };
+        threads = new SimpleAsyncTaskExecutor();
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        run(loop, 500);
+        await().until(answer::hasQueuedThreads);
+
+        loop.endTurns();
+        loop.interruptTurns();
+        run(loop, 500);
+        answer.release();
+
+        WorkerRoster roster = WorkerRoster.of(first.snapshot(), first.extras());
+        UUID next = new UUID(0, 2);
+        assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
+        assertThat(takeOver(roster, next, Set.of(next), 2)).hasSize(1);
+        assertThat(entries(roster)).singleElement().returns(0, WorkerEntry::crashes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void instanceThatStopsWithoutAPermitDeliversItsResultsAndTakesNoTurns(boolean hasRosterMoved) {
+        WorkerRoster roster = rosterOf(1);
+        worker = (state, turn) -> {
+            permit = Permit.PENDING;
+            turn.next(Duration.ZERO);
+            return state;
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        run(loop, 500);
+        permit = Permit.denied("The database is away");
+        when(client.rosters().own()).thenReturn(hasRosterMoved ? Set.of() : Set.of(7));
+        loop.noticeChange();
+        run(loop, 500);
+        assertThat(roster.living()).singleElement().returns(0, WorkerSnapshot::turns);
+
+        loop.endTurns();
+        loop.step();
+        assertThat(loop.haveTurnsEnded()).as("before the answer of the roster").isFalse();
+        run(loop, 500);
+
+        assertThat(loop.haveTurnsEnded()).isTrue();
+        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+        assertThat(entries(roster)).singleElement().returns(null, WorkerEntry::attempt);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void turnThatFailsDuringAHandoverIsLeftToTheNextOwnerWhileOthersGoOn(boolean doesRosterMove) {
+        WorkerRoster roster = rosterOf(2);
+        List<String> attempts = new ArrayList<>();
+        worker = (state, turn) -> {
+            attempts.add(turn.name());
+            if (turn.name().equals("Site 0")) {
+                throw new IllegalStateException("The executor of the application has stopped");
+            }
+            turn.next(Duration.ofMillis(500));
+            return state;
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+
+        loop.beginStop();
+        run(loop, 5_000);
+        assertThat(attempts).containsOnlyOnce("Site 0").hasSizeGreaterThan(4);
+
+        if (doesRosterMove) {
+            when(client.rosters().own()).thenReturn(Set.of());
+            loop.noticeChange();
+        } else {
+            loop.endTurns();
+        }
+        run(loop, 500);
+
+        UUID next = new UUID(0, 2);
+        assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1))
+                .extracting(WorkerSnapshot::name)
+                .containsExactly("Site 0");
+        assertThat(entries(roster)).allMatch(entry -> entry.failure() == null);
+    }
+
+    @Test
+    void retryAfterCountsDuringAHandover() {
+        WorkerRoster roster = rosterOf(1);
+        worker = (state, turn) -> {
+            turn.retryAfter(Duration.ofHours(1));
+            throw new IllegalStateException("Too many requests");
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+
+        loop.beginStop();
+        run(loop, 1_000);
+        loop.endTurns();
+        run(loop, 5_000);
+
+        UUID next = new UUID(0, 2);
+        assertThat(takeOver(roster, next, Set.of(PROCESS, next), 1)).isEmpty();
+    }
+
+    @Test
+    void failuresDuringAHandoverLeaveTheThreadsToOtherWorkers() {
+        rosterOf(2_000);
+        List<String> attempts = new ArrayList<>();
+        worker = (state, turn) -> {
+            attempts.add(turn.name());
+            throw new IllegalStateException("The executor of the application has stopped");
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+
+        loop.beginStop();
+        run(loop, 30_000);
+
+        assertThat(attempts).hasSize(2_000).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void stoppingInstanceBacksOffWhileItsPermitIsPending() {
+        WorkerRoster roster = rosterOf(1);
+        worker = (state, turn) -> {
+            permit = Permit.PENDING;
+            return state;
+        };
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        run(loop, 500);
+        clearInvocations(client.rosters());
+
+        loop.endTurns();
+        stepsIn(loop, 2_500);
+
+        verify(client.rosters(), times(3)).exchange(eq(7), any(), any());
+        assertThat(roster.living()).singleElement().returns(1, WorkerSnapshot::turns);
+
+        permit = Permit.ALWAYS;
+        stepsIn(loop, 100);
+        assertThat(loop.haveTurnsEnded()).isTrue();
+    }
+
+    @Test
+    void unansweredExchangeIsReplacedAtOnceWhenItsRosterMoves() {
+        TurnLoop<String> loop = loop(CompletableFuture.completedStage(LOADED));
+        loop.step();
+
+        when(client.rosters().own()).thenReturn(Set.of());
+        loop.noticeChange();
+        loop.step();
+
+        verify(client.rosters(), times(2)).exchange(eq(7), any(), any());
+    }
+
+    private List<WorkerSnapshot> takeOver(WorkerRoster roster, UUID process, Set<UUID> processes, long token) {
+        Exchange.Request request = new Exchange.Request(processes, false, 1, true, false, false, false);
+        Placement here = new Placement(process, "", now);
+        return roster.exchange(
+                        new Exchange(here, process, "web-2", request, token, TurnResults.of(List.of()), new long[0], 0))
+                .due();
+    }
+}

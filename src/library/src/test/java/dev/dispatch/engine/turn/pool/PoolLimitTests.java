@@ -1,0 +1,383 @@
+package dev.dispatch.engine.turn.pool;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import jakarta.persistence.EntityManagerFactory;
+import java.sql.Connection;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Turns on real pools of ten connections. The clock moves only when a test says so. */
+class PoolLimitTests {
+    private final GenericApplicationContext application = new GenericApplicationContext();
+    private final HikariDataSource pool = pool("dataSource");
+    private final HikariDataSource reports = pool("reports");
+    private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    private final AtomicInteger completed = new AtomicInteger();
+    private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
+    private final AtomicLong now = new AtomicLong(1_800_000_000_000L);
+    private final InstantSource clock = () -> Instant.ofEpochMilli(now.get());
+    private List<PoolGate> gates = List.of();
+
+    private HikariDataSource pool(String bean) {
+        HikariDataSource created = new HikariDataSource();
+        created.setJdbcUrl("jdbc:h2:mem:");
+        created.setMaximumPoolSize(10);
+        created.setConnectionTimeout(600_000);
+        application.registerBean(bean, HikariDataSource.class, () -> created);
+        return created;
+    }
+
+    private PoolLimit kind() {
+        if (gates.isEmpty()) {
+            application.refresh();
+            gates = ApplicationPool.findAll(application.getBeanFactory()).stream()
+                    .map(each -> new PoolGate(countingOnce(each), clock))
+                    .toList();
+        }
+        return new PoolLimit(gates, 256, clock);
+    }
+
+    /**
+     * For a moment, HikariCP counts a thread that gets its connection as both active and waiting. The gate forgets such a count
+     * when time passes, but the clock of these tests stands still.
+     */
+    private ApplicationPool countingOnce(ApplicationPool real) {
+        return new ApplicationPool(real.bean(), real.keys(), real.size(), real.active(), () -> {
+            long queued = threads.stream().filter(PoolLimitTests::isQueued).count();
+            return (int) Math.min(queued, real.waiting().getAsInt());
+        });
+    }
+
+    private static boolean isQueued(Thread thread) {
+        return String.valueOf(LockSupport.getBlocker(thread)).contains("SynchronousQueue");
+    }
+
+    @AfterEach
+    void stop() {
+        end.complete(true);
+        await().until(() -> now.addAndGet(10) > 0 && threads.stream().noneMatch(Thread::isAlive));
+        application.close();
+    }
+
+    private void begin(PoolLimit kind, int turns, Callable<?> work) {
+        for (int i = 0; i < turns; i++) {
+            Thread thread = new Thread(() -> {
+                try {
+                    try (PoolTicket ticket = kind.openTicket()) {
+                        assertThat(ticket).isNotNull();
+                        work.call();
+                    }
+                    assertThat(TransactionSynchronizationManager.getResourceMap())
+                            .isEmpty();
+                    completed.incrementAndGet();
+                } catch (Exception e) {
+                    failures.add(e);
+                }
+            });
+            threads.add(thread);
+            thread.start();
+        }
+    }
+
+    /** A query that lasts until the test ends. */
+    private boolean slowQuery(DataSource source) {
+        return Objects.requireNonNull(
+                new JdbcTemplate(source).execute((Connection connection) -> connection.isValid(0) && end.join()));
+    }
+
+    private void awaitActive(HikariDataSource source, int connections) {
+        await().until(() -> source.isRunning() && source.getHikariPoolMXBean().getActiveConnections() >= connections);
+        await().until(() ->
+                threads.stream().allMatch(thread -> thread.getState().compareTo(Thread.State.BLOCKED) > 0));
+        assertThat(source.getHikariPoolMXBean().getActiveConnections()).isEqualTo(connections);
+    }
+
+    private int limitAfter(PoolLimit kind, int millis) {
+        for (int passed = 0; passed < millis; passed += 20) {
+            kind.adjust(0, now.addAndGet(20));
+        }
+        return kind.limit();
+    }
+
+    @Test
+    void turnsThatHaveReturnedTheOnlyConnectionWaitTogether() {
+        pool.setMaximumPoolSize(1);
+        AtomicInteger queried = new AtomicInteger();
+
+        begin(kind(), 3, () -> {
+            new JdbcTemplate(pool).execute("SELECT 1");
+            queried.incrementAndGet();
+            return end.join();
+        });
+
+        await().until(() -> now.addAndGet(1_000) > 0 && queried.get() == 3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"query", "transaction", "proxy", "JPA transaction", "JPA query"})
+    void burstLeavesTheApplicationAFifthOfItsPool(String way) {
+        application.registerBean("proxy", DataSource.class, () -> new LazyConnectionDataSourceProxy(pool));
+        if (way.startsWith("JPA")) {
+            application.registerBean("jpa", LocalContainerEntityManagerFactoryBean.class, () -> {
+                LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
+                factory.setDataSource(pool);
+                factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+                factory.setManagedTypes(PersistenceManagedTypes.of());
+                return factory;
+            });
+        }
+
+        begin(kind(), 30, () -> switch (way) {
+            case "query" -> slowQuery(pool);
+            case "transaction" ->
+                new TransactionTemplate(new JdbcTransactionManager(pool)).execute(status -> slowQuery(pool));
+            case "proxy" -> slowQuery(application.getBean("proxy", DataSource.class));
+            case "JPA transaction" ->
+                new TransactionTemplate(new JpaTransactionManager(application.getBean(EntityManagerFactory.class)))
+                        .execute(status -> slowQuery(pool));
+            default ->
+                SharedEntityManagerCreator.createSharedEntityManager(application.getBean(EntityManagerFactory.class))
+                        .callWithConnection(connection -> end.join());
+        });
+
+        awaitActive(pool, 8);
+        assertThat(pool.getHikariPoolMXBean().getThreadsAwaitingConnection()).isZero();
+        stop();
+        assertThat(completed).hasValue(30);
+    }
+
+    @Test
+    void kindsShareAPoolAndEachPoolCountsAlone() {
+        PoolLimit reporting = kind();
+        begin(kind(), 10, () -> slowQuery(pool));
+        begin(kind(), 10, () -> slowQuery(pool));
+        awaitActive(pool, 8);
+        begin(reporting, 10, () -> slowQuery(reports));
+
+        awaitActive(reports, 8);
+        assertThat(limitAfter(reporting, 20)).isEqualTo(8 + 2);
+        assertThat(reporting.describeBottleneck()).isNull(); // a moment proves nothing
+        limitAfter(reporting, 200);
+        assertThat(reporting.describeBottleneck()).contains("10 connections of the pool 'reports'");
+    }
+
+    @Test
+    void kindThatTakesNoConnectionReachesItsLimitBesideAFullPool() {
+        begin(kind(), 10, () -> slowQuery(pool));
+        PoolLimit calls = kind();
+
+        for (int limit = 8; limit < 256; limit *= 2) {
+            assertThat(calls.limit()).isEqualTo(limit);
+            begin(calls, limit + 10 - threads.size(), end::join);
+            awaitActive(pool, 8);
+            limitAfter(calls, 20);
+        }
+
+        assertThat(calls.limit()).isEqualTo(256);
+        assertThat(calls.describeBottleneck()).isNull();
+    }
+
+    @Test
+    void shortTurnsDoubleALimitThatTheyUseUp() {
+        PoolLimit kind = kind();
+
+        for (int limit = 8; limit < 256; limit *= 2) {
+            assertThat(kind.limit()).isEqualTo(limit);
+            endShortTurns(kind, limit / 2);
+            kind.adjust(limit / 2, now.addAndGet(20));
+            endShortTurns(kind, limit / 2);
+            kind.adjust(limit, now.addAndGet(20));
+        }
+
+        assertThat(kind.limit()).isEqualTo(256);
+    }
+
+    @Test
+    void occasionalTurnsDoNotRaiseTheLimit() {
+        PoolLimit kind = kind();
+
+        for (int round = 0; round < 100; round++) {
+            endShortTurns(kind, 3);
+            kind.adjust(3, now.addAndGet(20));
+        }
+
+        assertThat(kind.limit()).isEqualTo(8);
+    }
+
+    private static void endShortTurns(PoolLimit kind, int turns) {
+        for (int turn = 0; turn < turns; turn++) {
+            Objects.requireNonNull(kind.openTicket()).close();
+        }
+    }
+
+    @Test
+    void gateForgetsATurnThatThePoolCountedTwice() {
+        AtomicInteger active = new AtomicInteger();
+        AtomicInteger waiting = new AtomicInteger();
+        PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, waiting::get), clock);
+        PoolGate.Lane lane = gate.newLane();
+        while (gate.tryEnter(lane)) {
+            waiting.set(active.incrementAndGet() == 3 ? 1 : 0);
+        }
+        assertThat(active).hasValue(7);
+
+        now.addAndGet(3_000);
+
+        assertThat(gate.tryEnter(lane)).isTrue();
+    }
+
+    @Test
+    void slowKindLeavesAConnectionToKindsWithBriefQueries() {
+        AtomicInteger active = new AtomicInteger();
+        PoolGate gate = new PoolGate(new ApplicationPool("", List.of(), () -> 10, active::get, () -> 0), clock);
+        PoolGate.Lane slow = gate.newLane();
+        PoolGate.Lane brief = gate.newLane();
+        while (gate.tryEnter(slow)) {
+            active.incrementAndGet();
+        }
+        now.addAndGet(100);
+        assertThat(gate.tryEnter(slow)).isFalse();
+        active.decrementAndGet();
+        slow.leave();
+
+        assertThat(gate.tryEnter(slow)).isFalse();
+        assertThat(gate.tryEnter(brief)).isTrue();
+        now.addAndGet(3_000);
+        for (int turn = 0; turn < 256; turn++) { // they go on without their connections
+            assertThat(gate.tryEnter(brief)).isTrue();
+            assertThat(gate.tryEnter(brief)).isFalse();
+            now.addAndGet(2);
+        }
+        active.incrementAndGet(); // a request of the application
+        now.addAndGet(100);
+        assertThat(gate.tryEnter(brief)).isFalse();
+        active.decrementAndGet();
+        assertThat(gate.tryEnter(brief)).isTrue();
+    }
+
+    @Test
+    void twoTurnsEnterAnExhaustedPoolAndAnInterruptEndsTheWaitOfOthers() {
+        PoolLimit kind = kind();
+        for (int i = 0; i < 10; i++) {
+            threads.add(new Thread(() -> slowQuery(pool)));
+            threads.get(i).start();
+        }
+        awaitActive(pool, 10);
+        threads.clear();
+
+        begin(kind, 5, () -> slowQuery(pool));
+        awaitActive(pool, 10);
+        await().until(() -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() == 2);
+        threads.stream().filter(thread -> !isQueued(thread)).forEach(Thread::interrupt);
+
+        await().until(() -> failures.size() == 3);
+        stop();
+        assertThat(completed).hasValue(2);
+    }
+
+    @Test
+    void turnInATransactionDoesNotWaitAtTheGateOfAnotherPool() {
+        begin(kind(), 10, () -> slowQuery(reports));
+        awaitActive(reports, 8);
+
+        begin(
+                kind(),
+                1,
+                () -> new TransactionTemplate(new JdbcTransactionManager(pool)).execute(status -> slowQuery(reports)));
+
+        awaitActive(reports, 9);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void turnsThatWriteAfterACallOfAServiceBackOffAndRecoverSlowly(boolean readsFirst) {
+        PoolLimit kind = kind();
+        PoolLimit other = kind();
+        CompletableFuture<Boolean> response = new CompletableFuture<>();
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        AtomicInteger calling = new AtomicInteger();
+        begin(other, 8, end::join);
+        begin(kind, 30, () -> {
+            if (readsFirst) {
+                new JdbcTemplate(pool).execute("SELECT 1");
+            }
+            calling.incrementAndGet();
+            response.join();
+            try (Connection connection = pool.getConnection()) {
+                connection.isValid(0);
+                written.join();
+            }
+            return end.join();
+        });
+        await().pollInterval(Duration.ofMillis(5)).until(() -> now.addAndGet(1_000) > 0 && calling.get() == 30);
+        assertThat(limitAfter(kind, 20)).isEqualTo(60);
+
+        response.complete(true);
+        await().until(() -> threads.stream().filter(PoolLimitTests::isQueued).count() == 20);
+        awaitActive(pool, 10);
+
+        assertThat(limitAfter(kind, 400)).isEqualTo(7);
+        assertThat(kind.describeBottleneck()).endsWith("spring.datasource.hikari.maximum-pool-size can allow more");
+        assertThat(limitAfter(other, 200)).isEqualTo(16);
+        written.complete(true);
+        await().until(() -> pool.getHikariPoolMXBean().getActiveConnections()
+                        + pool.getHikariPoolMXBean().getThreadsAwaitingConnection()
+                == 0);
+        assertThat(limitAfter(kind, 1_000)).isEqualTo(8);
+        assertThat(limitAfter(kind, 5_000)).isEqualTo(19);
+        assertThat(limitAfter(kind, 10_000)).isEqualTo(60);
+    }
+
+    @Test
+    void lazyBeanIsNotCreated() {
+        application.registerBean(
+                "archive",
+                DataSource.class,
+                () -> {
+                    throw new IllegalStateException("The archive is away");
+                },
+                bean -> bean.setLazyInit(true));
+        kind();
+        assertThat(gates).extracting(gate -> gate.pool.bean()).containsExactlyInAnyOrder("dataSource", "reports");
+    }
+
+    @Test
+    void limitInTheSettingsIsNeverExceeded() {
+        kind();
+        PoolLimit kind = new PoolLimit(gates, 3, clock);
+        begin(kind, 3, () -> slowQuery(pool));
+        awaitActive(pool, 3);
+        assertThat(limitAfter(kind, 20)).isEqualTo(3);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.dispatch.engine.turn.recurring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.worker.Status;
+import dev.dispatch.worker.TestWorkers;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+class JobReconcilerTests {
+    private final TestWorkers<Job> workers =
+            new TestWorkers<>((job, turn) -> job, Job.class, Instant.parse("2027-01-01T00:00:00Z"));
+    private final Map<UUID, List<String>> instances = new HashMap<>();
+    private final JobReconciler reconciler = new JobReconciler(workers, Set.of("own"), () -> instances, workers::now);
+
+    @Test
+    void terminatedJobReturnsAfterHalfAMinute() {
+        reconciler.run();
+        assertThat(workers.terminate("own")).isTrue();
+
+        assertThat(jobsAfter(29)).isEmpty();
+        assertThat(jobsAfter(1)).containsExactly("own");
+    }
+
+    @Test
+    void jobSurvivesARestartOfItsOnlyInstanceButNotAMinuteWithoutOne() {
+        workers.enlist("other", new Job("other"));
+        for (int restart = 0; restart < 2; restart++) {
+            instances.put(UUID.randomUUID(), List.of("other"));
+            assertThat(jobsAfter(200)).contains("other");
+            instances.clear();
+            assertThat(jobsAfter(60)).contains("other");
+        }
+
+        assertThat(jobsAfter(1)).containsExactly("own");
+    }
+
+    private List<String> jobsAfter(int ticks) {
+        for (int tick = 0; tick < ticks; tick++) {
+            workers.pass(JobReconciler.TICK);
+            reconciler.run();
+        }
+        return workers.stream().map(Status::name).toList();
+    }
+}

@@ -1,0 +1,124 @@
+package dev.dispatch.worker;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.dispatch.registry.RegistryUnavailableException;
+import java.io.IOException;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Type;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Programs that were written against the released types still compile and link. */
+@ParameterizedClass
+@ValueSource(strings = {"35a3e0a", "732c7881", "5596eab3"})
+class ReleasedTypesTests {
+    private static final List<Class<?>> TYPES = List.of(
+            AutoConfigureTestWorkers.class,
+            DeadLetterEvent.class,
+            InsufficientMemoryException.class,
+            Kind.class,
+            MailboxFullException.class,
+            MessageFailedException.class,
+            MessageRejectedException.class,
+            OnCommit.class,
+            Receiver.class,
+            Recurring.class,
+            RegistryUnavailableException.class,
+            Schedule.class,
+            Status.class,
+            TestWorkers.class,
+            Turn.class,
+            UnreadableStateException.class,
+            Worker.class,
+            WorkerGaveUpEvent.class,
+            WorkerMessage.class,
+            Workers.class,
+            WorkersUnavailableException.class);
+    private static final String ABSTRACT = ": abstract ";
+
+    private final List<String> released;
+    private final List<String> present;
+
+    ReleasedTypesTests(String version) throws IOException {
+        released = Files.readAllLines(Path.of("src/library/src/test/resources/released", version, "types.txt"));
+        present = TYPES.stream()
+                .filter(type -> released.stream().anyMatch(line -> line.startsWith(type.getSimpleName() + ": ")))
+                .flatMap(type -> signatures(type).distinct().map(line -> type.getSimpleName() + ": " + line))
+                .map(line -> line.replace("java.lang.", "").replace("dev.dispatch.worker.", ""))
+                .toList();
+    }
+
+    /** An abstract method may get a default. */
+    @Test
+    void releasedSignaturesRemain() {
+        assertThat(released)
+                .isNotEmpty()
+                .allSatisfy(line -> assertThat(present).containsAnyOf(line, line.replace(ABSTRACT, ": ")));
+    }
+
+    @Test
+    void releasedImplementationsNeedNoNewMethod() {
+        assertThat(present).filteredOn(line -> line.contains(ABSTRACT)).isSubsetOf(released);
+    }
+
+    private static Stream<String> signatures(Class<?> type) {
+        List<Class<?>> ancestry = ancestry(type).toList();
+        Stream<String> supertypes = ancestry.stream()
+                .filter(each -> Modifier.isPublic(each.getModifiers()) && each != type && each != Object.class)
+                .map(each -> "is a " + each.getName());
+        // Not getMethods(): for those of a class that is not public, it returns bridges without type arguments
+        Stream<Executable> methods = ancestry.stream()
+                .filter(each ->
+                        each.getName().startsWith("dev.dispatch.") && (type.isInterface() || !each.isInterface()))
+                .flatMap(each -> Stream.of(each.getDeclaredMethods()));
+        Stream<String> members = Stream.concat(Stream.of(type.getConstructors()), methods)
+                .filter(member -> Modifier.isPublic(member.getModifiers()) && !member.isSynthetic())
+                .map(ReleasedTypesTests::signature)
+                .sorted();
+        return Stream.of(Stream.of(declaration(type)), supertypes, members).flatMap(lines -> lines);
+    }
+
+    private static Stream<Class<?>> ancestry(Class<?> type) {
+        Stream<Class<?>> parents =
+                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+        return Stream.concat(Stream.of(type), parents.flatMap(ReleasedTypesTests::ancestry));
+    }
+
+    /** With all components of a record, as patterns name each of them. */
+    private static String declaration(Class<?> type) {
+        String declaration = (type.isSealed() ? "sealed " : "") + type.toGenericString();
+        return type.isRecord()
+                ? Stream.of(type.getRecordComponents())
+                        .map(component -> component.getGenericType().getTypeName() + " " + component.getName())
+                        .collect(joining(", ", declaration + "(", ")"))
+                : declaration;
+    }
+
+    private static String signature(Executable member) {
+        String modifiers = Modifier.toString(member.getModifiers() & (Modifier.ABSTRACT | Modifier.STATIC));
+        String name = member instanceof Method method
+                ? method.getGenericReturnType().getTypeName() + " " + method.getName()
+                : "new";
+        String exceptions = names(member.getGenericExceptionTypes());
+        return "%s %s(%s) %s"
+                .formatted(
+                        modifiers,
+                        name,
+                        names(member.getGenericParameterTypes()),
+                        exceptions.isEmpty() ? "" : "throws " + exceptions)
+                .strip();
+    }
+
+    private static String names(Type[] types) {
+        return Stream.of(types).map(Type::getTypeName).collect(joining(", "));
+    }
+}
