@@ -40,6 +40,7 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     }
 
     /** After {@link #refuse}, waits until each change that is under way has been acknowledged or has failed. */
+    @SuppressWarnings("LockNotBeforeTry") // only waits for the readers
     void close() {
         changes.writeLock().lock();
         changes.writeLock().unlock();

@@ -23,7 +23,7 @@ final class ExchangeHandler {
     /** The first token of the latest exchange of each process. An older exchange can arrive late, and must change nothing. */
     private final Map<UUID, Long> latestTokens = new TreeMap<>();
 
-    private @Nullable UUID homeMember;
+    private UUID homeMember = new UUID(0, 0);
 
     ExchangeHandler(
             Roster roster,
@@ -91,8 +91,7 @@ final class ExchangeHandler {
         side.latestTokens.forEach((process, token) -> latestTokens.merge(process, token, Math::max));
     }
 
-    /** The member that has last asked for turns; null before the first, and after a merge. */
-    @Nullable
+    /** The member that has last asked for turns; the nil id before the first, and after a merge. */
     UUID homeMember() {
         return homeMember;
     }

@@ -31,7 +31,7 @@ public record WorkerRosterSnapshot(
         boolean isMerged,
         Set<String> blockedByCalls,
         long lastHandOutAt,
-        @Nullable UUID homeMember,
+        UUID homeMember,
         UUID[] processes,
         long[] latestTokens,
         List<WorkerSnapshot> recentlyEnded,

@@ -141,7 +141,8 @@ class LossyReadTests {
 
     @Test
     void floatingPointNumbersOfEachJavaVersionAreExact() {
-        assertThat(ExactNumbers.holds(1.0E23, "9.999999999999999E22")).isTrue();
+        assertThat(ExactNumbers.holds(Double.parseDouble("1.0E23"), "9.999999999999999E22"))
+                .isTrue();
         Random random = new Random(1);
         for (int example = 0; example < 5_000; example++) {
             for (Object number : List.<Object>of(
