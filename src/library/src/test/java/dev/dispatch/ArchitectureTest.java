@@ -37,6 +37,7 @@ class ArchitectureTest {
             "engine.model.schedule",
             "registry",
             "worker",
+            "grid.time",
             "grid.settings",
             "grid.member",
             "grid.member.transport",

@@ -9,13 +9,14 @@ import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.TaskFailures;
 import dev.dispatch.grid.member.LifecyclePhase;
 import dev.dispatch.grid.settings.DispatchProperties;
+import dev.dispatch.grid.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
-import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.stereotype.Component;
 
 /** Runs beats and the other tasks of the patrol while this center is a member. No exception ends a task. */
@@ -29,8 +30,7 @@ class PatrolLifecycle implements SmartLifecycle {
     private final Duration beat;
     private final Duration sweep;
     private final FreezeDetector freezeDetector;
-    private final ThreadPoolTaskScheduler tasks = new ThreadPoolTaskScheduler();
-    private volatile boolean running;
+    private volatile List<Loop> tasks = List.of();
 
     PatrolLifecycle(
             HazelcastInstance hazelcast,
@@ -50,36 +50,40 @@ class PatrolLifecycle implements SmartLifecycle {
         // twice in a turn interval, so that the first turn of a new hero is not late
         this.sweep = Duration.ofMillis(
                 Math.min(1_000, Math.max(20, settings.hero().turnInterval().toMillis() / 2)));
-        tasks.setPoolSize(4); // a slow task delays no other
-        tasks.setThreadNamePrefix("patrol-");
     }
 
     @Override
     public void start() {
         gate.setFreezeCheck(freezeDetector.watch(hazelcast, loop::askOthers));
-        tasks.initialize();
-        schedule("beat", this::beat, () -> Instant.now().plus(untilNextBeat(loop.untilDue(), beat)));
-        schedule("sweep", loop::sweep, () -> Instant.now().plus(sweep));
-        // All centers report at the same time, so a page changes once a second, not once per center
-        schedule("report", loop::report, () -> nextSecond(Instant.now()));
-        schedule("terminations", terminations::executeDue, () -> Instant.now().plusMillis(500));
-        running = true;
+        tasks = List.of(
+                repeat("beat", this::beat, () -> untilNextBeat(loop.untilDue(), beat)),
+                repeat("sweep", loop::sweep, () -> sweep),
+                // All centers report at the same time, so a page changes once a second, not once per center
+                repeat("report", loop::report, () -> Duration.between(Instant.now(), nextSecond(Instant.now()))),
+                repeat("terminations", terminations::executeDue, () -> Duration.ofMillis(500)));
     }
 
-    private void schedule(String task, Runnable work, Supplier<Instant> next) {
-        var unused =
-                tasks.schedule(new DelegatingErrorHandlingRunnable(work, failures.of(task)), context -> next.get());
+    /** Each task has its own thread, so a slow task delays no other. */
+    private Loop repeat(String name, Runnable work, Supplier<Duration> pause) {
+        LongSupplier step = () -> {
+            work.run();
+            return pause.get().plusNanos(999_999).toMillis(); // rounds up, because an early beat finds nothing due
+        };
+        long firstPause = pause.get().toMillis();
+        Loop task = new Loop("patrol-" + name, step, firstPause, failures.of(name));
+        task.startAfter(firstPause);
+        return task;
     }
 
     @Override
     public void stop() {
-        running = false;
-        tasks.shutdown();
+        tasks.forEach(Loop::abort);
+        tasks = List.of();
     }
 
     @Override
     public boolean isRunning() {
-        return running;
+        return !tasks.isEmpty();
     }
 
     @Override

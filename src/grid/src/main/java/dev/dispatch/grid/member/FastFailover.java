@@ -7,12 +7,12 @@ import com.hazelcast.instance.impl.NodeState;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.server.ServerConnection;
+import dev.dispatch.grid.time.Loop;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.springframework.scheduling.support.DelegatingErrorHandlingRunnable;
 import org.springframework.scheduling.support.TaskUtils;
 
 /**
@@ -48,11 +48,12 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
     private final Duration timeout;
 
     // Hazelcast's scheduler would wake several threads for each check
-    private final Thread thread = new Thread(this::run, "fast-failover");
+    private final Loop loop =
+            new Loop("fast-failover", this::step, INTERVAL.toMillis(), TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER);
 
     private long checkedAt = System.nanoTime();
     private long pausedAt = checkedAt;
-    private long pauseNanos;
+    private Duration pause = INTERVAL;
     private volatile long alertedAt = checkedAt;
 
     FastFailover(Node node) {
@@ -63,8 +64,7 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
     /** Checks until the member has shut down. */
     void start() {
         node.getServer().addConnectionListener(this);
-        thread.setDaemon(true);
-        thread.start();
+        loop.start();
     }
 
     @Override
@@ -75,7 +75,7 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
         boolean wasCalm = isCalm();
         alertedAt = System.nanoTime();
         if (wasCalm) {
-            LockSupport.unpark(thread);
+            loop.wake();
         }
     }
 
@@ -83,21 +83,17 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
         return System.nanoTime() - alertedAt > ALERT.toNanos();
     }
 
-    private void run() {
-        Runnable check = new DelegatingErrorHandlingRunnable(this::check, TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER);
-        long calmNanos = Math.min(MAX_CALM_INTERVAL.toNanos(), timeout.toNanos() / 5);
-        while (node.getState() != NodeState.SHUT_DOWN) {
-            check.run();
-            pauseNanos = isCalm() ? calmNanos : INTERVAL.toNanos();
-            LockSupport.parkNanos(pauseNanos);
+    private long step() {
+        if (node.getState() == NodeState.SHUT_DOWN) {
+            loop.stop();
+        } else if (node.getClusterService().isJoined()) {
+            check(node.getClusterService());
         }
+        pause = isCalm() ? Collections.min(List.of(MAX_CALM_INTERVAL, timeout.dividedBy(5))) : INTERVAL;
+        return pause.toMillis();
     }
 
-    private void check() {
-        ClusterServiceImpl cluster = node.getClusterService();
-        if (!cluster.isJoined()) {
-            return;
-        }
+    private void check(ClusterServiceImpl cluster) {
         if (!SilentMemberCheck.silentFor(timeout.dividedBy(2), node).isEmpty()
                 || !node.partitionService.areMigrationTasksAllowed()) {
             alertedAt = System.nanoTime();
@@ -120,7 +116,7 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
 
     private boolean hasPaused() {
         long now = System.nanoTime();
-        if (now - checkedAt > pauseNanos + MAX_DELAY.toNanos()) {
+        if (now - checkedAt > pause.plus(MAX_DELAY).toNanos()) {
             pausedAt = now;
         }
         checkedAt = now;

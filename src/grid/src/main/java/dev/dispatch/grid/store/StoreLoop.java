@@ -4,11 +4,10 @@ import dev.dispatch.grid.registry.Rosters;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.settings.Terms;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.time.Loop;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -24,7 +23,6 @@ public abstract class StoreLoop<S extends StoreStatus> {
     /** What {@link #step} returns after the last save. */
     public static final long DONE = -1;
 
-    private static final long JOIN_MILLIS = 50;
     public static final long MIN_BACKOFF_MILLIS = 500;
 
     /** How long a stop waits for the last save after its latest progress. */
@@ -40,12 +38,11 @@ public abstract class StoreLoop<S extends StoreStatus> {
     public final InstantSource clock;
     public final LongSupplier nanoTime;
     private final ErrorHandler failures;
-    private final Thread thread = new Thread(this::run, "worker-store");
+    private final Loop loop;
     private long backoffMillis;
     private volatile long stopTimeoutFrom;
     private volatile boolean isStopping;
     private volatile boolean isWakeUpRequested;
-    private volatile Runnable wake = () -> LockSupport.unpark(thread);
 
     protected StoreLoop(StoreTable table, S status, ErrorHandler failures, InstantSource clock, LongSupplier nanoTime) {
         this.lostRows = new LostRowCheck(table, rosters, clock);
@@ -55,8 +52,7 @@ public abstract class StoreLoop<S extends StoreStatus> {
         this.failures = failures;
         this.clock = clock;
         this.nanoTime = nanoTime;
-
-        thread.setDaemon(true);
+        this.loop = new Loop("worker-store", this::stepOnThread, MIN_BACKOFF_MILLIS, failures);
     }
 
     /**
@@ -78,26 +74,26 @@ public abstract class StoreLoop<S extends StoreStatus> {
     /** Starts the thread. Until {@link #serve}, it only maintains the table. */
     public void start() {
         recordProgress();
-        thread.start();
+        loop.start();
     }
 
     /** Sets the kinds whose rosters the loop loads and saves. The map may grow later. */
     public void serve(Map<String, ? extends Rosters> kinds) {
         rosters.serve(kinds);
-        wake.run();
+        isWakeUpRequested = true;
+        loop.wake();
     }
 
     /** Lets a simulator take the place of the thread. The simulator calls {@link #step} soon after each call of {@code stepSoon}. */
     public void simulate(Runnable stepSoon) {
-        wake = stepSoon;
+        loop.simulate(stepSoon);
     }
 
     /** Ends the present or next pause, unless that is a backoff. Any thread may call it. */
     public final void wakeUp() {
-
         isWakeUpRequested = true;
         if (status.failure() == null && !delay.isWaiting()) {
-            wake.run();
+            loop.wake();
         }
     }
 
@@ -113,15 +109,8 @@ public abstract class StoreLoop<S extends StoreStatus> {
     public void stop(BooleanSupplier othersStay) {
         stopTimeoutFrom = nanoTime.getAsLong();
         isStopping = true;
-        LockSupport.unpark(thread);
-        try {
-            while (thread.isAlive() && nanoTime.getAsLong() - stopTimeoutFrom < STOP_TIMEOUT.toNanos()) {
-                thread.join(JOIN_MILLIS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        if (thread.isAlive()) {
+        loop.wake();
+        if (!awaitLastSave()) {
             boolean isKept = othersStay.getAsBoolean();
             log.atLevel(isKept ? Level.WARN : Level.ERROR)
                     .log(
@@ -136,23 +125,32 @@ public abstract class StoreLoop<S extends StoreStatus> {
         }
     }
 
-    /** Ends the thread without a last save. */
-    public void abort() {
-        thread.interrupt();
+    private boolean awaitLastSave() {
+        while (!loop.awaitEnd(Duration.ofMillis(50))) {
+            if (nanoTime.getAsLong() - stopTimeoutFrom >= STOP_TIMEOUT.toNanos()
+                    || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private void run() {
-        long pause = 0;
-        boolean isLast = false;
-        while (pause != DONE && !Thread.currentThread().isInterrupted()) {
-            delay.await();
-            // A wait within the last step may have consumed the unpark(), so the flags decide
-            boolean isDue = isStopping ? !isLast : isWakeUpRequested && backoffMillis == 0;
-            LockSupport.parkNanos(isDue ? 0 : TimeUnit.MILLISECONDS.toNanos(pause));
-            isWakeUpRequested = false;
-            isLast = isStopping;
-            pause = Thread.currentThread().isInterrupted() ? DONE : step(isLast);
+    /** Ends the thread without a last save. */
+    public void abort() {
+        loop.abort();
+    }
+
+    private long stepOnThread() {
+        isWakeUpRequested = false;
+        boolean isLast = isStopping;
+        long pause = step(isLast);
+        if (pause == DONE) {
+            loop.stop();
         }
+        delay.await();
+        loop.forgetWakeUps();
+        boolean isDue = isStopping ? !isLast : isWakeUpRequested && backoffMillis == 0;
+        return isDue ? 0 : pause;
     }
 
     /**

@@ -3,11 +3,11 @@ package dev.dispatch.engine.boot;
 import dev.dispatch.engine.boot.KindDirectory.Description;
 import dev.dispatch.engine.call.KindClient;
 import dev.dispatch.engine.cluster.ClusterMonitor;
+import dev.dispatch.grid.time.Loop;
 import dev.dispatch.worker.Workers;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -20,7 +20,7 @@ import org.springframework.util.ErrorHandler;
  */
 final class ForeignKinds {
     private static final long RETRY_MILLIS = 250;
-    private static final long STOP_MILLIS = 10_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
@@ -28,12 +28,8 @@ final class ForeignKinds {
     private final ClusterMonitor watch;
     private final Function<Description, ForeignKind> starter;
     private final StoreRegistrations stored;
-    private final ErrorHandler failures;
+    private final Loop loop;
     private final Map<String, ForeignKind> kinds = new ConcurrentHashMap<>();
-
-    private final Semaphore changes = new Semaphore(0);
-    private final Thread thread = new Thread(this::run, "foreign-kinds");
-    private volatile boolean isStopped;
 
     /** {@code starter} is called once for each kind. */
     ForeignKinds(
@@ -46,36 +42,17 @@ final class ForeignKinds {
         this.watch = watch;
         this.starter = starter;
         this.stored = stored;
-        this.failures = failures;
+        this.loop = new Loop("foreign-kinds", () -> step() ? Long.MAX_VALUE : RETRY_MILLIS, RETRY_MILLIS, failures);
     }
 
     void start() {
-        watch.subscribe(changes::release);
-        thread.setDaemon(true);
-        thread.start();
+        watch.subscribe(loop::wake);
+        loop.start();
     }
 
     /** The kinds whose bean another instance has now. */
     Stream<KindClient<?>> deployed() {
         return kinds.values().stream().filter(kind -> kind.isDeployed).map(kind -> kind.client);
-    }
-
-    private void run() {
-        while (!isStopped) {
-            long pause = RETRY_MILLIS;
-            try {
-                pause = step() ? Long.MAX_VALUE : RETRY_MILLIS;
-            } catch (RuntimeException | Error e) {
-                failures.handleError(e);
-            }
-            try {
-                var unused = changes.tryAcquire(pause, TimeUnit.MILLISECONDS);
-                changes.drainPermits();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
     }
 
     /** Returns whether nothing is left to do until the cluster changes. */
@@ -124,12 +101,7 @@ final class ForeignKinds {
 
     /** Starts no more kinds. The caller stops their runners. */
     void stop() {
-        isStopped = true;
-        changes.release();
-        try {
-            thread.join(STOP_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        loop.stop();
+        loop.awaitEnd(STOP_TIMEOUT);
     }
 }

@@ -8,11 +8,11 @@ import com.hazelcast.partition.MigrationState;
 import com.hazelcast.partition.ReplicaMigrationEvent;
 import dev.dispatch.grid.cluster.FreezeDetector;
 import dev.dispatch.grid.cluster.Gate;
+import dev.dispatch.grid.time.Loop;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.springframework.util.ErrorHandler;
 
 /** Polls the state of the cluster, and wakes the loops of all kinds when it changes. So a kind at rest costs nothing. Thread-safe. */
@@ -39,17 +39,18 @@ public final class ClusterMonitor {
 
     private final KindRosterClient client;
     private final InstantSource clock;
+    private final Loop polls;
 
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
 
     private List<Object> seen = List.of();
     private long clockOffset;
     private volatile long changedAt;
-    private volatile boolean isStopped;
 
-    public ClusterMonitor(KindRosterClient client, InstantSource clock) {
+    public ClusterMonitor(KindRosterClient client, InstantSource clock, ErrorHandler failures) {
         this.client = client;
         this.clock = clock;
+        this.polls = new Loop("cluster-watch", this::step, PAUSE_MILLIS, failures);
     }
 
     /** Starts a thread. The client can be that of any kind, as all kinds have their rosters at the same instances. */
@@ -61,18 +62,16 @@ public final class ClusterMonitor {
                             new FreezeDetector(client.properties().cluster().failureDetection())
                                     .watch(member, client.rosters()::askOthers));
         }
-        ClusterMonitor watch = new ClusterMonitor(client, clock);
-        Thread thread = new Thread(() -> watch.run(failures), "cluster-watch");
-        thread.setDaemon(true);
-        thread.start();
-        watch.listen(member, () -> LockSupport.unpark(thread));
+        ClusterMonitor watch = new ClusterMonitor(client, clock, failures);
+        watch.polls.start();
+        watch.listen(member);
         return watch;
     }
 
-    private void listen(HazelcastInstance member, Runnable wake) {
+    private void listen(HazelcastInstance member) {
         Runnable onChange = () -> {
             changedAt = millis();
-            wake.run();
+            polls.wake();
         };
         client.instances().gate().subscribe(onChange);
         member.getCluster().addMembershipListener(new MembershipListener() {
@@ -114,7 +113,7 @@ public final class ClusterMonitor {
     }
 
     public void stop() {
-        isStopped = true;
+        polls.stop();
     }
 
     public void subscribe(Runnable loop) {
@@ -123,18 +122,6 @@ public final class ClusterMonitor {
 
     public void wakeLoops() {
         loops.forEach(Runnable::run);
-    }
-
-    private void run(ErrorHandler failures) {
-        while (!isStopped) {
-            long pause = PAUSE_MILLIS;
-            try {
-                pause = step();
-            } catch (RuntimeException | Error e) {
-                failures.handleError(e);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
-        }
     }
 
     /** Returns the pause until the next call, in milliseconds. The thread calls this, or a simulator in its place. */

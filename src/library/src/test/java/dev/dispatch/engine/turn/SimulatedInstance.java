@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.scheduling.support.TaskUtils;
 
 /** A process with a real {@link TurnLoop}. It starts and stops as an application does. */
 final class SimulatedInstance {
@@ -117,7 +118,7 @@ final class SimulatedInstance {
                         forwarder(),
                         new CallerLimit(List.of())));
         calls = store == null ? client : new DurableCallClient(kind.name(), client, acknowledgments);
-        watch = new ClusterMonitor(client, clock);
+        watch = new ClusterMonitor(client, clock, TaskUtils.LOG_AND_PROPAGATE_ERROR_HANDLER);
         watching = new SimulatedThread(time, this::after, () -> Math.max(POLL_MILLIS, watch.step()));
         loop = new TurnLoop<>(
                 kind,

@@ -12,6 +12,7 @@ import dev.dispatch.grid.member.MemberReset;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.StartRefusedException;
 import dev.dispatch.grid.sql.StoreException;
+import dev.dispatch.grid.time.Loop;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,10 +39,10 @@ public final class MembershipService implements MemberConfigCustomizer {
     private final DatabaseDirectory directory;
     private final StartupWait wait;
     private final CompletableFuture<Boolean> resetsAllowed = new CompletableFuture<>();
-    private final StepLoop heartbeatLoop;
+    private final Loop heartbeatLoop;
 
     /** Has its own thread, because the heartbeat can hang in the database. */
-    private final StepLoop permitLoop;
+    private final Loop permitLoop;
 
     // Null until the member has started
     private volatile @Nullable MemberListPermits permits;
@@ -60,9 +61,10 @@ public final class MembershipService implements MemberConfigCustomizer {
         settings = properties.cluster();
         heartbeat = new Heartbeat(
                 LocalProcesses.identify(settings.name(), kinds), table, LocalProcesses::isRunning, System::nanoTime);
-        heartbeatLoop = new StepLoop("membership-heartbeat", this::beat, this::deregister, handler);
-        permitLoop = new StepLoop(
-                "membership-permit", () -> Objects.requireNonNull(permits).step(), () -> {}, handler);
+        long retryMillis = Heartbeat.INTERVAL.toMillis();
+        heartbeatLoop = new Loop("membership-heartbeat", this::beat, retryMillis, handler);
+        permitLoop = new Loop(
+                "membership-permit", () -> Objects.requireNonNull(permits).step(), retryMillis, handler);
         wait = new StartupWait(() -> isStopped);
         directory = new DatabaseDirectory(heartbeat, heartbeatLoop::wake, wait, usesDatabaseDiscovery());
         heartbeatLoop.start();
@@ -127,8 +129,9 @@ public final class MembershipService implements MemberConfigCustomizer {
         if (!isStopped) {
             Optional.ofNullable(permits).ifPresent(MemberListPermits::close);
             isStopped = true;
-            permitLoop.stop(Duration.ZERO);
-            heartbeatLoop.stop(STOP_TIMEOUT);
+            permitLoop.stop();
+            heartbeatLoop.wake();
+            heartbeatLoop.awaitEnd(STOP_TIMEOUT);
         }
     }
 
@@ -137,6 +140,11 @@ public final class MembershipService implements MemberConfigCustomizer {
     }
 
     private long beat() {
+        if (isStopped) {
+            heartbeatLoop.stop();
+            deregister();
+            return 0;
+        }
         MemberListUpdater started = updater;
         if (started != null) {
             return started.step();
