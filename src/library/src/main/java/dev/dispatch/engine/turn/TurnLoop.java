@@ -8,7 +8,9 @@ import dev.dispatch.engine.turn.pool.PoolGate;
 import dev.dispatch.engine.turn.pool.PoolLimit;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
+import dev.dispatch.grid.member.transport.BatchScope;
 import dev.dispatch.grid.roster.Placement;
+import dev.dispatch.grid.time.Loop;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -49,7 +51,7 @@ final class TurnLoop<S> {
     private final InstantSource clock;
     private final KindMetrics metrics;
     private final ErrorHandler errors;
-    private final EventLoop events;
+    private final Loop events;
     private final RosterLinks links;
     private final ClusterTracker cluster;
     private final TurnExecutor executor;
@@ -106,7 +108,7 @@ final class TurnLoop<S> {
         this.errors = errors;
         // Far from the tokens of other processes
         this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
-        this.events = new EventLoop("workers-" + kind.name(), this::step, errors);
+        this.events = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
         this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), clock, events, errors));
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
@@ -362,7 +364,7 @@ final class TurnLoop<S> {
         events.wake();
     }
 
-    /** Replaces {@link #start}; see {@link EventLoop#simulate}. */
+    /** Replaces {@link #start}; see {@link Loop#simulate}. */
     void simulate(Runnable stepSoon) {
         events.simulate(stepSoon);
     }
