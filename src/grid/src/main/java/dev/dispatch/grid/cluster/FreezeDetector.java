@@ -7,6 +7,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.settings.Terms;
+import dev.dispatch.grid.time.Watchdog;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -30,21 +31,25 @@ public final class FreezeDetector extends MembershipAdapter {
 
     private static final Logger log = LoggerFactory.getLogger(FreezeDetector.class);
 
-    /**
-     * The failure detection time, less one heartbeat interval and a margin. The other members count from the last
-     * heartbeat, which may have been sent one interval before the freeze.
-     */
     private final Duration longestSafeFreeze;
 
-    private long lastCheck;
+    private Watchdog watchdog;
     private long suspendedUntil;
     private Set<?> members = Set.of();
     private volatile boolean confirming;
 
     /** @param failureDetection the time after which a silent instance is lost */
     public FreezeDetector(Duration failureDetection) {
-        longestSafeFreeze =
-                failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
+        longestSafeFreeze = longestSafeFreeze(failureDetection);
+        watchdog = Watchdog.start(0, longestSafeFreeze);
+    }
+
+    /**
+     * The failure detection time, less one heartbeat interval and a margin. The other members count from the last
+     * heartbeat, which may have been sent one interval before the freeze.
+     */
+    public static Duration longestSafeFreeze(Duration failureDetection) {
+        return failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
     }
 
     /**
@@ -89,22 +94,21 @@ public final class FreezeDetector extends MembershipAdapter {
     /** Must be called before the first check. */
     public synchronized void startAt(long nanoTime, Set<?> present) {
         members = present;
-        lastCheck = nanoTime;
+        watchdog = Watchdog.start(nanoTime, longestSafeFreeze);
         rejoined();
     }
 
     /** Returns whether to take no turns at this time, and otherwise remembers the present members. */
     public synchronized boolean suspendsTurns(long nanoTime, Set<?> present) {
-        if (nanoTime - lastCheck > longestSafeFreeze.toNanos()
-                && members.size() != 1) { // nobody removes a lone instance
+        if (watchdog.hasExpired(nanoTime) && members.size() != 1) { // nobody removes a lone instance
             log.warn(
                     "This process was frozen for {} s and may have been removed from the cluster; it takes no turns"
                             + Terms.of(" until another instance confirms its membership, or for {} s"),
-                    Duration.ofNanos(nanoTime - lastCheck).toSeconds(),
+                    Duration.ofNanos(nanoTime - watchdog.renewedAt()).toSeconds(),
                     MAX_SUSPENSION.toSeconds());
             suspendedUntil = nanoTime + MAX_SUSPENSION.toNanos();
         }
-        lastCheck = Math.max(lastCheck, nanoTime); // several threads ask
+        watchdog = watchdog.renew(nanoTime, longestSafeFreeze);
         if (nanoTime - suspendedUntil < 0) {
             return true;
         }
@@ -113,7 +117,8 @@ public final class FreezeDetector extends MembershipAdapter {
     }
 
     public synchronized void rejoined() {
-        suspendedUntil = lastCheck - longestSafeFreeze.toNanos(); // also for a thread that has read the time earlier
+        // Also for a thread that has read the time earlier
+        suspendedUntil = watchdog.renewedAt() - longestSafeFreeze.toNanos();
     }
 
     /** Identifies the current suspension. */

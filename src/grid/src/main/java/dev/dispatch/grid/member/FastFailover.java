@@ -8,6 +8,7 @@ import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.server.ServerConnection;
 import dev.dispatch.grid.time.Loop;
+import dev.dispatch.grid.time.Watchdog;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -38,10 +39,10 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
     /** How long the checks stay frequent after a sign of a failure. */
     private static final Duration ALERT = Duration.ofSeconds(10);
 
-    /** A check that is later than this shows a pause of this process, after which all members seem silent. */
+    /** A check that is later than this shows a freeze of this process, after which all members seem silent. */
     private static final Duration MAX_DELAY = MemberConfig.HEARTBEAT_INTERVAL.minus(INTERVAL);
 
-    /** The time in which heartbeats arrive again after such a pause. */
+    /** The time in which heartbeats arrive again after such a freeze. */
     private static final Duration RECOVERY = MemberConfig.HEARTBEAT_INTERVAL.multipliedBy(2);
 
     private final Node node;
@@ -51,10 +52,9 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
     private final Loop loop =
             new Loop("fast-failover", this::step, INTERVAL.toMillis(), TaskUtils.LOG_AND_SUPPRESS_ERROR_HANDLER);
 
-    private long checkedAt = System.nanoTime();
-    private long pausedAt = checkedAt;
+    private Watchdog watchdog = Watchdog.start(System.nanoTime(), MAX_DELAY);
     private Duration pause = INTERVAL;
-    private volatile long alertedAt = checkedAt;
+    private volatile long alertedAt = System.nanoTime();
 
     FastFailover(Node node) {
         this.node = node;
@@ -89,7 +89,6 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
         } else if (node.getClusterService().isJoined()) {
             check(node.getClusterService());
         }
-        pause = isCalm() ? Collections.min(List.of(MAX_CALM_INTERVAL, timeout.dividedBy(5))) : INTERVAL;
         return pause.toMillis();
     }
 
@@ -98,8 +97,9 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
                 || !node.partitionService.areMigrationTasksAllowed()) {
             alertedAt = System.nanoTime();
         }
+        pause = isCalm() ? Collections.min(List.of(MAX_CALM_INTERVAL, timeout.dividedBy(5))) : INTERVAL;
         Set<Member> silent = isCalm() ? Set.of() : SilentMemberCheck.silentFor(timeout, node);
-        if (!hasPaused()) { // in this order, as the process can pause at any line
+        if (!wasJustFrozen()) { // in this order, as the process can freeze at any line
             silent.forEach(member -> cluster.suspectMember(member, "it is silent", true));
         }
         if (cluster.isMaster()) {
@@ -114,13 +114,10 @@ final class FastFailover implements ConnectionListener<ServerConnection> {
         }
     }
 
-    private boolean hasPaused() {
+    private boolean wasJustFrozen() {
         long now = System.nanoTime();
-        if (now - checkedAt > pause.plus(MAX_DELAY).toNanos()) {
-            pausedAt = now;
-        }
-        checkedAt = now;
-        return now - pausedAt < RECOVERY.toNanos();
+        watchdog = watchdog.renew(now, pause.plus(MAX_DELAY));
+        return now - watchdog.wokeAt() < RECOVERY.toNanos();
     }
 
     /** Hazelcast only tells whether a member was ever suspected. One that was cleared has a connection again. */

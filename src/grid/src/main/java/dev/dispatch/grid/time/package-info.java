@@ -1,4 +1,4 @@
-/** How background work is timed. Begin with {@link Loop}. */
+/** How background work is timed: {@link Loop} repeats it, and {@link Watchdog} notices a freeze. */
 @NullMarked
 package dev.dispatch.grid.time;
 

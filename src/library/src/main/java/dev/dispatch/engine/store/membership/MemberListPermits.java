@@ -2,9 +2,10 @@ package dev.dispatch.engine.store.membership;
 
 import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
+import dev.dispatch.grid.cluster.FreezeDetector;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.cluster.PermitSource;
-import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.time.Watchdog;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -37,11 +38,8 @@ public final class MemberListPermits implements PermitSource {
     private static final Permit LEFT = Permit.denied("This instance has left its cluster");
     private static final Logger log = LoggerFactory.getLogger(MemberListPermits.class);
 
-    /**
-     * The cached permit. It is valid while the view is the same. {@link #step} renews it well before {@code expiresAt}, so an expired
-     * decision shows that this process was frozen.
-     */
-    private record Decision(Permit permit, Map<UUID, Peer> view, long expiresAt) {}
+    /** The cached permit. It is valid while the view is the same, and the watchdog has not expired. */
+    private record Decision(Permit permit, Map<UUID, Peer> view, Watchdog watchdog) {}
 
     private final UUID self;
     private final LocalMember member;
@@ -60,9 +58,6 @@ public final class MemberListPermits implements PermitSource {
 
     /** Null until the database has answered. */
     private @Nullable MembershipSnapshot snapshot;
-
-    /** The end of the last freeze, or the start. */
-    private long wokeAt;
 
     /** See {@link Permit#since}; 0 from a loss until the permit is granted again. */
     private long since;
@@ -91,20 +86,18 @@ public final class MemberListPermits implements PermitSource {
         this.messages = new DenialMessages(usesDatabaseDiscovery);
         this.nanoTime = nanoTime;
         this.beatNow = beatNow;
-        // The others count from the last heartbeat of the member. Half a second is reserve
-        Duration unnoticed =
-                failureDetection.minus(MemberConfig.HEARTBEAT_INTERVAL).minusMillis(500);
+        Duration unnoticed = FreezeDetector.longestSafeFreeze(failureDetection);
         this.maxFreeze = Collections.min(List.of(unnoticed, MAX_FREEZE_ALONE));
-        wokeAt = nanoTime.getAsLong();
-        timer.restart(wokeAt);
-        decision = new Decision(Permit.PENDING, Map.of(), wokeAt + maxFreeze.toNanos());
+        long now = nanoTime.getAsLong();
+        timer.restart(now);
+        decision = new Decision(Permit.PENDING, Map.of(), Watchdog.start(now, maxFreeze));
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // as LocalMember.view says
     public Permit permit() {
         Decision last = decision;
-        return member.view() == last.view() && nanoTime.getAsLong() - last.expiresAt() <= 0
+        return member.view() == last.view() && !last.watchdog().hasExpired(nanoTime.getAsLong())
                 ? last.permit()
                 : update(() -> {});
     }
@@ -200,8 +193,9 @@ public final class MemberListPermits implements PermitSource {
             detectLoss(view);
             // Only a listed instance gets data, so an unlisted one with data was evicted
             isEvicted |= !isRejoining && !expected.list().contains(self) && view.containsValue(new Peer(self, true));
-            after = decide(before, view, now);
-            decision = new Decision(after, view, now + (view.size() > 1 ? maxFreeze : MAX_FREEZE_ALONE).toNanos());
+            Watchdog renewed = decision.watchdog().renew(now, view.size() > 1 ? maxFreeze : MAX_FREEZE_ALONE);
+            after = isInSync(renewed) && expected.list().contains(self) ? grant(before) : withhold(before, view, now);
+            decision = new Decision(after, view, renewed);
         }
         if (!after.equals(before)) {
             listeners.forEach(Runnable::run);
@@ -211,12 +205,8 @@ public final class MemberListPermits implements PermitSource {
 
     /** Triggers a read of the list after a freeze or a change of the view. */
     private void detectFreezeOrViewChange(Map<UUID, Peer> view, long now) {
-        if (now - decision.expiresAt() > 0) {
-            wokeAt = now;
-            timer.restart(now);
-            beatNow.run();
-        }
-        if (!view.keySet().equals(decision.view().keySet()) && !isRejoining) {
+        boolean hasNewView = !view.keySet().equals(decision.view().keySet()) && !isRejoining;
+        if (hasNewView || decision.watchdog().hasExpired(now)) {
             timer.restart(now);
             beatNow.run();
         }
@@ -231,19 +221,16 @@ public final class MemberListPermits implements PermitSource {
     }
 
     /** Whether no loss, freeze or eviction is unresolved. This can also hold for a new instance that is not listed yet. */
-    private boolean isInSync() {
+    private boolean isInSync(Watchdog watchdog) {
         return !hasLoss
                 && !isEvicted
                 && !isRejoining
                 && !hasLeft
                 && snapshot != null
-                && snapshot.readAt() - wokeAt >= 0;
+                && snapshot.readAt() - watchdog.wokeAt() >= 0;
     }
 
-    private Permit decide(Permit before, Map<UUID, Peer> view, long now) {
-        if (isInSync() && expected.list().contains(self)) {
-            return grant(before);
-        }
+    private Permit withhold(Permit before, Map<UUID, Peer> view, long now) {
         if (hasLeft || (member.isLeaving() && view.size() <= 1)) {
             return LEFT;
         }
@@ -315,7 +302,8 @@ public final class MemberListPermits implements PermitSource {
     public boolean actsWith(UUID process) {
         var unused = permit();
         synchronized (this) {
-            return isInSync() && ClusterSide.processes(decision.view()).contains(process);
+            return isInSync(decision.watchdog())
+                    && ClusterSide.processes(decision.view()).contains(process);
         }
     }
 }
