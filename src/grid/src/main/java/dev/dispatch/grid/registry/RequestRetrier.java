@@ -1,7 +1,6 @@
 package dev.dispatch.grid.registry;
 
 import static dev.dispatch.grid.registry.RosterClient.RETRY_DELAY;
-import static dev.dispatch.grid.registry.RosterClient.TIMEOUT;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.IndeterminateOperationStateException;
@@ -9,9 +8,9 @@ import com.hazelcast.core.LocalMemberResetException;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.settings.Terms;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +23,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for the answer to an idempotent request, and retries the request until {@link RosterClient#TIMEOUT}. In each method, {@code start} is the
+ * Waits for the answer to an idempotent request, and retries the request until {@link CallTimes#TIMEOUT}. In each method, {@code start} is the
  * {@code nanoTime} at which the call began.
  */
 public record RequestRetrier(Rosters rosters, Instances instances, LongSupplier nanoTime, LongConsumer parkNanos) {
-
-    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
     public <R extends @Nullable Object> R await(long start, Supplier<CompletionStage<R>> call, Predicate<R> isLoaded) {
         return await(start, call.get(), call, isLoaded);
@@ -40,10 +37,10 @@ public record RequestRetrier(Rosters rosters, Instances instances, LongSupplier 
             long start, CompletionStage<R> sent, Supplier<CompletionStage<R>> call, Predicate<R> isLoaded) {
         CompletionStage<R> answer = sent;
         while (true) {
-            long left = Math.max(0, TIMEOUT.toNanos() - (nanoTime.getAsLong() - start));
+            long left = Math.max(0, CallTimes.TIMEOUT.toNanos() - (nanoTime.getAsLong() - start));
             try {
                 R received = answer.toCompletableFuture()
-                        .get(Math.min(left, ATTEMPT_TIMEOUT.toNanos()), TimeUnit.NANOSECONDS);
+                        .get(Math.min(left, CallTimes.ATTEMPT_TIMEOUT.toNanos()), TimeUnit.NANOSECONDS);
                 if (isLoaded.test(received)) {
                     return received;
                 }
@@ -55,7 +52,7 @@ public record RequestRetrier(Rosters rosters, Instances instances, LongSupplier 
                 }
                 parkNanos.accept(RETRY_DELAY.toNanos());
             } catch (TimeoutException e) {
-                if (left <= ATTEMPT_TIMEOUT.toNanos()) {
+                if (left <= CallTimes.ATTEMPT_TIMEOUT.toNanos()) {
                     throw timedOut(e);
                 }
                 // a slow answer to an earlier attempt is as good
@@ -77,7 +74,7 @@ public record RequestRetrier(Rosters rosters, Instances instances, LongSupplier 
     /** Waits before a retry. Throws an exception with the message {@code timedOut} if no time is left for one. */
     public void pause(long start, String timedOut) {
         // before await() times out with a less precise message
-        if (nanoTime.getAsLong() - start > TIMEOUT.toNanos() - ATTEMPT_TIMEOUT.toNanos()) {
+        if (nanoTime.getAsLong() - start > CallTimes.TIMEOUT.toNanos() - CallTimes.ATTEMPT_TIMEOUT.toNanos()) {
             throw new WorkersUnavailableException(timedOut, null);
         }
         parkNanos.accept(RETRY_DELAY.toNanos());

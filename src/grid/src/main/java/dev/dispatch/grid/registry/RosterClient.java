@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * is executed once. Thread-safe.
  */
 public abstract class RosterClient implements RosterAccess {
-    public static final Duration TIMEOUT = Duration.ofSeconds(10);
     public static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
     protected final RequestRetrier retrier;

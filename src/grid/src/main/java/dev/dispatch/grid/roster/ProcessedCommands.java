@@ -19,10 +19,8 @@ public final class ProcessedCommands extends PackedTable {
     /** The id of a command that something else deduplicates, such as a receipt. Its answer is not kept. */
     public static final UUID NO_ID = new UUID(-1, -1);
 
-    static final long RETENTION_MILLIS = 120_000;
-
-    private static final Layout LAYOUT =
-            new Layout(Long.BYTES - 1, Long.BYTES, 1, Integer.BYTES, RETENTION_MILLIS, Integer.MAX_VALUE);
+    private static final Layout LAYOUT = new Layout(
+            Long.BYTES - 1, Long.BYTES, 1, Integer.BYTES, CallTimes.ID_RETENTION.toMillis(), Integer.MAX_VALUE);
 
     /** Each command sets it, so it is not replicated. */
     private long now;
@@ -43,7 +41,7 @@ public final class ProcessedCommands extends PackedTable {
     /** The answer that a command got before; null if the command is new. */
     public @Nullable Integer answerTo(UUID command) {
         Row answer = find(command.getMostSignificantBits(), command.getLeastSignificantBits());
-        return answer == null || answer.at() < now - RETENTION_MILLIS ? null : (int) answer.value();
+        return answer == null || answer.at() < now - CallTimes.ID_RETENTION.toMillis() ? null : (int) answer.value();
     }
 
     /** Runs a new command, and records its answer. A repeated command gets the same answer. */

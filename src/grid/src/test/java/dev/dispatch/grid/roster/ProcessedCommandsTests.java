@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ProcessedCommandsTests {
-    private static final long RETENTION = ProcessedCommands.RETENTION_MILLIS;
+    private static final long RETENTION = CallTimes.ID_RETENTION.toMillis();
 
     @Test
     void answersAreExactAndACopyBehavesLikeItsOriginal() {

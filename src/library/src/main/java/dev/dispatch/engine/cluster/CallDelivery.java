@@ -6,8 +6,8 @@ import dev.dispatch.engine.model.Acknowledgment;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.worker.WorkersUnavailableException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -25,12 +25,6 @@ import java.util.concurrent.TimeoutException;
  * <em>copy</em>, and the roster deduplicates the copies. Only the caller's thread uses a delivery.
  */
 final class CallDelivery {
-
-    /** A silent store counts as away after 2 s. With this interval, the third copy learns that without much delay. */
-    private static final Duration REPEAT_AFTER = Duration.ofMillis(1_100);
-
-    /** Well after the caller has given up, and well before a roster forgets the command. */
-    private static final Duration DEADLINE = Duration.ofSeconds(30);
 
     /** How soon a waiting caller notices that the gate or the owner has changed. */
     private static final long RECHECK_MILLIS = 50;
@@ -86,7 +80,7 @@ final class CallDelivery {
         this.client = calls.client;
         this.key = key;
         this.command = command;
-        this.deadline = client.instances().clusterTime() + DEADLINE.toMillis();
+        this.deadline = client.instances().clusterTime() + CallTimes.DEADLINE.toMillis();
         this.retryAt = client.nanoTime().getAsLong();
     }
 
@@ -98,7 +92,7 @@ final class CallDelivery {
         boolean isExpected = last != null
                 && last.since() == permit.since()
                 && last.owner().equals(owner)
-                && now - last.sentAt() < REPEAT_AFTER.toNanos();
+                && now - last.sentAt() < CallTimes.REPEAT_AFTER.toNanos();
         if (isExpected || now - retryAt < 0) {
             return;
         }

@@ -5,9 +5,9 @@ import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;
-import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.ArrayList;
@@ -71,7 +71,7 @@ public final class DurableCallClient implements RosterAccess {
 
     private void repeat(List<CallDelivery> open, long start) throws CallDelivery.Failure {
         Permit permit = client.gate().permit();
-        boolean isLate = client.nanoTime().getAsLong() - start > RosterClient.TIMEOUT.toNanos();
+        boolean isLate = client.nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos();
         if (permit.isDenied() || isLate) {
             throw new CallDelivery.Failure(permit.isGranted() ? open.get(0).waitReason() : permit.reason());
         }

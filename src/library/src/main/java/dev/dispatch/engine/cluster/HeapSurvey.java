@@ -4,7 +4,7 @@ import dev.dispatch.engine.cluster.protocol.SaveCommand;
 import dev.dispatch.engine.model.RosterBytes;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
-import dev.dispatch.grid.registry.RosterClient;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,7 +36,7 @@ public record HeapSurvey(Instances instances, Map<String, KindRosterClient> kind
                         Runnable::run)
                 .toCompletableFuture()));
         return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-                .orTimeout(RosterClient.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(CallTimes.TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .thenApply(all -> new HeapUsage(rosters, heaps(pending), replicas));
     }
 

@@ -10,6 +10,7 @@ import dev.dispatch.grid.registry.RequestRetrier;
 import dev.dispatch.grid.registry.RosterClient;
 import dev.dispatch.grid.registry.RosterCommand;
 import dev.dispatch.grid.registry.RosterQuery;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.worker.WorkersUnavailableException;
 import java.util.Map;
@@ -73,7 +74,7 @@ public final class KindRosterClient extends RosterClient {
     Permit awaitPermit(long start, String effect) {
         while (true) {
             Permit permit = gate().permit();
-            boolean isLate = nanoTime().getAsLong() - start > TIMEOUT.toNanos()
+            boolean isLate = nanoTime().getAsLong() - start > CallTimes.TIMEOUT.toNanos()
                     || Thread.currentThread().isInterrupted();
             if (permit.isGranted() && (isLate || !gate().awaitsOwnPromotion())) {
                 return permit;

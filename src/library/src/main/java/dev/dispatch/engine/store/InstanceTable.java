@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,8 +28,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * cut off holds no lock. Every method can throw a {@link StoreException}. Not thread-safe.
  */
 public class InstanceTable {
-    /** Well below the time for which others watch a heartbeat before its instance counts as dead. */
-    static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final Pattern SERVERS = Pattern.compile("//(?:[^/?;]*@)?([^/?;]+)");
 

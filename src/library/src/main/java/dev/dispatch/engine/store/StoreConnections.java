@@ -24,7 +24,7 @@ record StoreConnections(Database saves, Database heartbeats, Database lookups, D
     static StoreConnections to(DataSource bean, TableNames names) {
         return of(
                 new ApplicationDatabase(bean).withTables(names),
-                new ApplicationDatabase(bean, InstanceTable.TIMEOUT).withTables(names),
+                new ApplicationDatabase(bean, HeartbeatTimes.STATEMENT_TIMEOUT).withTables(names),
                 new ApplicationDatabase(bean, KeyLookups.TIMEOUT).withTables(names));
     }
 
@@ -44,7 +44,7 @@ record StoreConnections(Database saves, Database heartbeats, Database lookups, D
     private static StoreConnections of(Database saves, Database heartbeats, Database keys) {
         return new StoreConnections(
                 saves,
-                heartbeats.withStrictTimeout(InstanceTable.TIMEOUT),
+                heartbeats.withStrictTimeout(HeartbeatTimes.STATEMENT_TIMEOUT),
                 saves.withoutIdleConnections(),
                 keys.withStrictTimeout(KeyLookups.TIMEOUT));
     }

@@ -6,6 +6,7 @@ import dev.dispatch.engine.model.Mark;
 import dev.dispatch.engine.model.RosterCheckpoint;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.store.save.FencedTable;
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 class WorkerTable implements FencedTable {
     /** The store cancels a statement one second earlier, so a slow deletion ends before it would count as silence. */
-    private static final Duration CLEANUP_TIMEOUT = Duration.ofMillis(2_500);
+    private static final Duration CLEANUP_TIMEOUT = CallTimes.SILENCE.plusMillis(500);
 
     private static final int BATCH_ROWS = 5_000;
     private static final Logger log = LoggerFactory.getLogger(WorkerTable.class);

@@ -1,9 +1,9 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable.Identity;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /**
@@ -22,14 +21,6 @@ import java.util.function.LongPredicate;
  * clock of this instance measures that. The time in a heartbeat is just a number that changes, because the clock of the database can step.
  */
 final class DeadInstanceDetector {
-    /** How long this instance must see a heartbeat stand still. */
-    static final Duration TIMEOUT = Duration.ofSeconds(15);
-
-    /** Well above the 6 s within which a live instance writes again: the timeout of a statement, and one interval. */
-    static final Duration MIN_OBSERVATION = Duration.ofSeconds(10);
-
-    /** A heartbeat that is younger outweighs all signs that its process is gone, because two hosts can have the same name or private address. */
-    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /**
      * What this instance has seen of a heartbeat. The times are its own {@code nanoTime}.
@@ -74,7 +65,7 @@ final class DeadInstanceDetector {
     /** The listed processes that have stopped gracefully, which deletes the row. */
     List<UUID> findStopped(Set<UUID> listed, Set<UUID> withRow, long now) {
         lostRows.keySet().removeAll(withRow);
-        lostRows.values().removeIf(noticedAt -> now - noticedAt >= MIN_OBSERVATION.toNanos());
+        lostRows.values().removeIf(noticedAt -> now - noticedAt >= HeartbeatTimes.MIN_OBSERVATION.toNanos());
         return listed.stream()
                 .filter(process -> !withRow.contains(process) && !lostRows.containsKey(process))
                 .toList();
@@ -94,10 +85,10 @@ final class DeadInstanceDetector {
         }
         Set<UUID> dead = new HashSet<>();
         for (InstanceRow row : rows) {
-            boolean isGone = now - pulse(row).changedAt() >= RECENT_NANOS
+            boolean isGone = now - pulse(row).changedAt() >= HeartbeatTimes.RECENT.toNanos()
                     && (hasExitedOnThisHost(row.identity(), self.identity())
                             || rows.stream().anyMatch(other -> hasTakenAddress(other, row)));
-            if (isGone || now - pulse(row).timeoutFrom() >= TIMEOUT.toNanos()) {
+            if (isGone || now - pulse(row).timeoutFrom() >= HeartbeatTimes.DEAD_AFTER.toNanos()) {
                 dead.add(row.process());
             }
         }
@@ -118,7 +109,7 @@ final class DeadInstanceDetector {
         return address != null
                 && address.equals(later.address())
                 && pulse(later).changedAt() - pulse(row).changedAt() > 0
-                && pulse(row).changedAt() - pulse(later).firstReadAt() < RECENT_NANOS
+                && pulse(row).changedAt() - pulse(later).firstReadAt() < HeartbeatTimes.RECENT.toNanos()
                 && (!address.getAddress().isLoopbackAddress()
                         || later.identity().host().equals(row.identity().host()));
     }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import java.util.List;
 import java.util.Objects;
@@ -53,7 +54,7 @@ record DenialMessages(boolean usesDatabaseDiscovery) {
                     ? "it waits for %s, and takes over after about %d s"
                             .formatted(names, ClusterSide.MINORITY_DELAY.toSeconds())
                     : "it waits for %s, and takes over if there is no heartbeat for %d s"
-                            .formatted(names, DeadInstanceDetector.TIMEOUT.toSeconds());
+                            .formatted(names, HeartbeatTimes.DEAD_AFTER.toSeconds());
         }
         if (!hasActed && side.missing().stream().allMatch(side.snapshot()::hasOlderVersion)) {
             return "an older version of Dispatch uses this store at %s. Stop all instances of that version"

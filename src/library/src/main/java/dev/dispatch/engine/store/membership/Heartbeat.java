@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.InstanceTable.ClusterRow;
 import dev.dispatch.engine.store.InstanceTable.Contents;
@@ -9,7 +10,6 @@ import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.grid.sql.StoreException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -33,10 +33,6 @@ import org.slf4j.LoggerFactory;
  * #beat} and {@link #deregister}; any thread may call the other methods.
  */
 public final class Heartbeat {
-    static final Duration INTERVAL = Duration.ofSeconds(1);
-
-    /** A longer gap between the answers to two heartbeats may have been an outage. */
-    static final Duration MAX_GAP = Duration.ofSeconds(4);
 
     private static final int SECRET_BYTES = 32;
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
@@ -170,7 +166,7 @@ public final class Heartbeat {
         if (list.epoch() < last.list().epoch() || mine.startedAt() != startedAt) {
             detector.expectRows(last.rows().keySet(), now);
         }
-        if (failedAt.isPresent() || now - answeredAt > MAX_GAP.toNanos()) {
+        if (failedAt.isPresent() || now - answeredAt > HeartbeatTimes.MAX_GAP.toNanos()) {
             detector.reset(now);
             return now;
         }

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.grid.cluster.FreezeDetector;
@@ -28,11 +29,6 @@ import org.slf4j.LoggerFactory;
  * expires, or at once after an eviction. Thread-safe, and never blocks.
  */
 public final class MemberListPermits implements PermitSource {
-    /**
-     * After a longer freeze, even the only member must read the list, because a new instance may have taken it for dead. After a
-     * shorter freeze, its next heartbeat arrives before the other instance has watched long enough.
-     */
-    private static final Duration MAX_FREEZE_ALONE = DeadInstanceDetector.MIN_OBSERVATION.minusMillis(2_500);
 
     private static final long WAITING_STEP_MILLIS = 250;
     private static final Permit LEFT = Permit.denied("This instance has left its cluster");
@@ -87,7 +83,7 @@ public final class MemberListPermits implements PermitSource {
         this.nanoTime = nanoTime;
         this.beatNow = beatNow;
         Duration unnoticed = FreezeDetector.longestSafeFreeze(failureDetection);
-        this.maxFreeze = Collections.min(List.of(unnoticed, MAX_FREEZE_ALONE));
+        this.maxFreeze = Collections.min(List.of(unnoticed, HeartbeatTimes.MAX_FREEZE_ALONE));
         long now = nanoTime.getAsLong();
         timer.restart(now);
         decision = new Decision(Permit.PENDING, Map.of(), Watchdog.start(now, maxFreeze));
@@ -193,7 +189,8 @@ public final class MemberListPermits implements PermitSource {
             detectLoss(view);
             // Only a listed instance gets data, so an unlisted one with data was evicted
             isEvicted |= !isRejoining && !expected.list().contains(self) && view.containsValue(new Peer(self, true));
-            Watchdog renewed = decision.watchdog().renew(now, view.size() > 1 ? maxFreeze : MAX_FREEZE_ALONE);
+            Watchdog renewed =
+                    decision.watchdog().renew(now, view.size() > 1 ? maxFreeze : HeartbeatTimes.MAX_FREEZE_ALONE);
             after = isInSync(renewed) && expected.list().contains(self) ? grant(before) : withhold(before, view, now);
             decision = new Decision(after, view, renewed);
         }
@@ -238,7 +235,7 @@ public final class MemberListPermits implements PermitSource {
             return deny(before, DenialMessages.EVICTED);
         }
         ClusterSide side = snapshot == null ? null : new ClusterSide(snapshot, view, expected.lite());
-        boolean isFresh = snapshot != null && now - snapshot.readAt() < Heartbeat.MAX_GAP.toNanos();
+        boolean isFresh = snapshot != null && now - snapshot.readAt() < HeartbeatTimes.MAX_GAP.toNanos();
         if (before.isGranted()) {
             timer.restart(now);
         }

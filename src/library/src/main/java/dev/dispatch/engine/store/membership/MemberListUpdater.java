@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.MemberList;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
 import dev.dispatch.grid.sql.StoreException;
@@ -76,7 +77,7 @@ public final class MemberListUpdater {
         boolean isSettled = permits.permit().isGranted()
                 && view.equals(list.processes())
                 && read.filter(this::hasReports).isEmpty();
-        long interval = Heartbeat.INTERVAL.toMillis();
+        long interval = HeartbeatTimes.INTERVAL.toMillis();
         long waited = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - changedAt);
         return isSettled ? interval : Math.min(interval, Math.max(MIN_PAUSE_MILLIS, waited / 4));
     }

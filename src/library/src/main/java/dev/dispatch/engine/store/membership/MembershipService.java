@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.membership;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable;
 import dev.dispatch.engine.store.membership.HazelcastMember.Pong;
 import dev.dispatch.grid.cluster.PermitSource;
@@ -61,7 +62,7 @@ public final class MembershipService implements MemberConfigCustomizer {
         settings = properties.cluster();
         heartbeat = new Heartbeat(
                 LocalProcesses.identify(settings.name(), kinds), table, LocalProcesses::isRunning, System::nanoTime);
-        long retryMillis = Heartbeat.INTERVAL.toMillis();
+        long retryMillis = HeartbeatTimes.INTERVAL.toMillis();
         heartbeatLoop = new Loop("membership-heartbeat", this::beat, retryMillis, handler);
         permitLoop = new Loop(
                 "membership-permit", () -> Objects.requireNonNull(permits).step(), retryMillis, handler);
@@ -150,7 +151,7 @@ public final class MembershipService implements MemberConfigCustomizer {
             return started.step();
         }
         var unused = heartbeat.beat(Set.of());
-        return Heartbeat.INTERVAL.toMillis();
+        return HeartbeatTimes.INTERVAL.toMillis();
     }
 
     private void deregister() {

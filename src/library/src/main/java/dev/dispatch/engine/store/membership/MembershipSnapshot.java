@@ -1,8 +1,8 @@
 package dev.dispatch.engine.store.membership;
 
+import dev.dispatch.engine.store.HeartbeatTimes;
 import dev.dispatch.engine.store.InstanceTable.InstanceRow;
 import dev.dispatch.engine.store.MemberList;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,8 +29,6 @@ record MembershipSnapshot(
         Set<UUID> dead,
         List<InstanceRow> competitors) {
 
-    private static final Duration MISSED_HEARTBEATS = Duration.ofSeconds(3);
-
     /** The last heartbeat of a process, by the clock of the database; 0 if it is unknown. */
     long seenAt(UUID process) {
         InstanceRow row = rows.get(process);
@@ -40,7 +38,7 @@ record MembershipSnapshot(
     /** Whether a process has missed some heartbeats. */
     boolean hasMissedHeartbeats(UUID process) {
         DeadInstanceDetector.Pulse pulse = pulses.get(process);
-        return pulse == null || readAt - pulse.changedAt() > MISSED_HEARTBEATS.toNanos();
+        return pulse == null || readAt - pulse.changedAt() > HeartbeatTimes.MISSED.toNanos();
     }
 
     /** Whether this instance has ever seen the heartbeat of a process change. */

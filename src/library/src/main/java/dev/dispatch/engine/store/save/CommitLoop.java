@@ -43,8 +43,8 @@ import org.springframework.util.ErrorHandler;
 public final class CommitLoop extends StoreLoop<CommitStatus> implements Committer {
 
     static final long RETRY_MILLIS = 20;
+    static final long REVIEW_MILLIS = 800;
 
-    private static final long REVIEW_MILLIS = 800;
     private static final long LATE_ANSWER_MILLIS = 50;
     private static final long STANDBY_MILLIS = 250;
     private static final long MAX_BACKOFF_MILLIS = 1_000;

@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store.save;
 
+import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.WaitListener;
 import dev.dispatch.grid.store.StoreStatus;
@@ -18,11 +19,6 @@ import org.slf4j.event.Level;
  * <p>It logs one warning for each outage. The {@link CommitLoop} reports to it, and any thread may ask it.
  */
 final class OutageDetector implements WaitListener {
-
-    private static final Duration SILENCE = Duration.ofSeconds(2);
-
-    /** A refusal is worse than a wait, so a call with {@code stored} waits for most of its timeout. */
-    private static final Duration SILENCE_IF_STORED = Duration.ofSeconds(6);
 
     /**
      * A wait also looks long if this process was frozen. So the first thread that finds a wait longer than this time only notes it. The store
@@ -55,7 +51,7 @@ final class OutageDetector implements WaitListener {
     private boolean toleratesFailure;
 
     OutageDetector(Acknowledge acknowledge, LongSupplier nanoTime) {
-        this.maxSilence = acknowledge == Acknowledge.STORED ? SILENCE_IF_STORED : SILENCE;
+        this.maxSilence = acknowledge == Acknowledge.STORED ? CallTimes.SILENCE_IF_STORED : CallTimes.SILENCE;
         this.effect = acknowledge == Acknowledge.STORED ? "Calls are refused" : "Calls are not durable";
         this.silenceMessage =
                 "%s, because the store has not answered for %d s. If the transaction of a caller blocks the store, use onCommit()"
@@ -79,7 +75,7 @@ final class OutageDetector implements WaitListener {
     @Override
     public synchronized void endWait() {
         if (Thread.currentThread().equals(loop)) {
-            toleratesFailure &= !isSilentFor(SILENCE);
+            toleratesFailure &= !isSilentFor(CallTimes.SILENCE);
             waitingSince = NOT_WAITING;
         }
     }

@@ -17,7 +17,7 @@ final class TurnSaveRate {
     private static final long BYTES_PER_MILLI = 1_000;
 
     /** A little less than the time between two reviews. */
-    private static final long INTERVAL_MILLIS = 700;
+    private static final long INTERVAL_MILLIS = CommitLoop.REVIEW_MILLIS - 100;
 
     private final CommitStatus status;
     private final LongSupplier nanoTime;
