@@ -3,10 +3,8 @@ package dev.dispatch.grid.cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceAware;
 import com.hazelcast.core.MultiExecutionCallback;
-import com.hazelcast.nio.serialization.FieldKind;
-import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.grid.settings.Terms;
 import java.time.Duration;
 import java.util.List;
@@ -31,18 +29,18 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
         implements SmartInitializingSingleton {
     static final String EXECUTOR = "announcements";
 
-    static final CompactType<Publication> TYPE = new CompactType<>(
-            "dispatch.announcement",
-            new Publication(null),
-            in -> new Publication(in.getFieldKind("event") == FieldKind.NOT_AVAILABLE ? null : in.readCompact("event")),
-            (out, publication) -> out.writeCompact("event", publication.event));
-
     private static final Logger log = LoggerFactory.getLogger(Announcements.class);
 
     /** Accepts announcements of other instances from now on: the listeners are registered. */
     @Override
     public void afterSingletonsInstantiated() {
-        hazelcast.getUserContext().put(EXECUTOR, events);
+        PeerMessage.receive(hazelcast, Object.class, event -> {
+            try {
+                events.publishEvent(event);
+            } catch (RuntimeException e) {
+                log.warn("Could not handle the announcement {}", event, e); // Hazelcast would log it at the sender
+            }
+        });
     }
 
     /**
@@ -66,7 +64,7 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
         try {
             hazelcast
                     .getExecutorService(EXECUTOR)
-                    .submitToMembers(new Publication(event), others, new MultiExecutionCallback() {
+                    .submitToMembers(new PeerMessage(event), others, new MultiExecutionCallback() {
                         @Override
                         public void onResponse(Member member, @Nullable Object answer) {
                             if (answer instanceof Throwable failure) {
@@ -99,33 +97,6 @@ public record Announcements(HazelcastInstance hazelcast, ApplicationEventPublish
 
     /** Publishes an event only at these instances, without waiting for them. */
     void publishAt(List<Member> members, Object event) {
-        hazelcast.getExecutorService(EXECUTOR).executeOnMembers(new Publication(event), members);
-    }
-
-    /** Publishes an event at the instance that runs this task. */
-    static final class Publication implements Runnable, HazelcastInstanceAware {
-        private final @Nullable Object event;
-        private @Nullable ApplicationEventPublisher events;
-
-        Publication(@Nullable Object event) {
-            this.event = event;
-        }
-
-        @Override
-        public void setHazelcastInstance(HazelcastInstance hazelcast) {
-            events = (ApplicationEventPublisher) hazelcast.getUserContext().get(EXECUTOR);
-        }
-
-        @Override
-        public void run() {
-            if (event == null || events == null) {
-                return; // this instance is still starting
-            }
-            try {
-                events.publishEvent(event);
-            } catch (RuntimeException e) {
-                log.warn("Could not handle the announcement {}", event, e); // Hazelcast would log it at the sender
-            }
-        }
+        hazelcast.getExecutorService(EXECUTOR).executeOnMembers(new PeerMessage(event), members);
     }
 }

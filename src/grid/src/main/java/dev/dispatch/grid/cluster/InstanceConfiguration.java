@@ -10,6 +10,7 @@ import com.hazelcast.spi.merge.DiscardMergePolicy;
 import dev.dispatch.grid.cluster.NameClaims.Claim;
 import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.MemberConfigCustomizer;
+import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.grid.settings.DispatchProperties;
 import java.time.InstantSource;
 import java.util.List;
@@ -42,7 +43,7 @@ class InstanceConfiguration {
                             recordType("dispatch.instance-status", Instance.Plain.class),
                             recordType("dispatch.shutdown-requested", InstanceEvent.ShutdownRequested.class),
                             recordType("dispatch.drain-requested", InstanceEvent.DrainRequested.class),
-                            Announcements.TYPE));
+                            PeerMessage.TYPE));
         };
     }
 

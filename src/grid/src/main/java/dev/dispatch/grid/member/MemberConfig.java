@@ -7,7 +7,6 @@ import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.DispatchProperties.Cluster;
 import dev.dispatch.grid.settings.StoreLocation;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -93,7 +92,7 @@ public final class MemberConfig {
         config.getSerializationConfig().setJavaSerializationFilterConfig(exceptionsOnly());
         MemberNetwork.configure(config, properties, directory);
         if (directory != null) {
-            CompactType.register(config, List.of(PortCheck.TYPE));
+            PortCheck.configure(config);
         }
         return config;
     }

@@ -8,6 +8,7 @@
  * silent ones.
  *   <li>Data: {@link MemberPromotion} lets the member hold data, and {@link MemberReset} drops the data after an eviction.
  *   <li>Encryption: {@link MemberTls} has the keys, and {@link TlsChannel} encrypts a connection.
+ *   <li>Other instances: {@link PeerQuery} asks them, and {@link PeerMessage} tells them.
  *   <li>Serialization: {@link CompactType} and {@link RecordCodec}.
  * </ul>
  *

@@ -5,7 +5,6 @@ import com.hazelcast.config.MapConfig;
 import com.hazelcast.config.MaxSizePolicy;
 import dev.dispatch.engine.cluster.protocol.WorkerProtocol;
 import dev.dispatch.engine.console.ConsoleTypes;
-import dev.dispatch.engine.store.membership.PeerQuery;
 import dev.dispatch.engine.store.outbox.OutboxTypes;
 import dev.dispatch.engine.turn.TurnLoopLifecycle;
 import dev.dispatch.grid.member.CompactType;
@@ -44,7 +43,6 @@ class EngineConfiguration {
             config.addMapConfig(
                     new MapConfig(TurnLoopLifecycle.RATES).setBackupCount(0).setAsyncBackupCount(1));
             CompactType.register(config, WorkerProtocol.types());
-            PeerQuery.configure(config);
             CompactType.register(config, OutboxTypes.all());
             CompactType.register(config, ConsoleTypes.all());
             KindDirectory.configure(config);

@@ -6,10 +6,9 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import dev.dispatch.engine.store.membership.PeerQuery;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.cluster.Gate;
-import dev.dispatch.grid.member.CompactType;
+import dev.dispatch.grid.member.PeerQuery;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -42,11 +41,13 @@ final class KindDirectory {
         }
     }
 
+    private record ListKinds() {}
+
     private record Answer(List<Description> kinds) {}
 
     private final Cluster cluster;
 
-    private final PeerQuery<Answer> query;
+    private final PeerQuery<ListKinds, Answer> query;
     private final Answer own;
     private final Map<UUID, Answer> answers = new HashMap<>();
 
@@ -55,18 +56,20 @@ final class KindDirectory {
         this.cluster = member.getCluster();
 
         this.own = new Answer(own);
+        this.query = new PeerQuery<>(member, TIMEOUT);
         // Until this instance has its permit, another cluster on the same database may still run one of its kinds
-        this.query =
-                new PeerQuery<>(member, "kinds", TIMEOUT, () -> gate.permit().isGranted() ? this.own : null);
+        PeerQuery.answer(
+                member.getUserContext(),
+                ListKinds.class,
+                question -> gate.permit().isGranted() ? this.own : null);
     }
 
     static void configure(Config config) {
-
-        CompactType.register(
+        PeerQuery.configure(
                 config,
-                List.of(
-                        recordType("dispatch.kinds-answer", Answer.class),
-                        recordType("dispatch.kind", Description.class)));
+                recordType("dispatch.list-kinds", ListKinds.class),
+                recordType("dispatch.kinds-answer", Answer.class),
+                recordType("dispatch.kind", Description.class));
     }
 
     /** Asks new members, and forgets those that have left. Returns false if an answer is still missing. */
@@ -78,7 +81,7 @@ final class KindDirectory {
         answers.keySet().retainAll(members);
         Map<UUID, CompletableFuture<Answer>> pending = members.stream()
                 .filter(member -> !answers.containsKey(member))
-                .collect(Collectors.toMap(member -> member, member -> query.ask(member)));
+                .collect(Collectors.toMap(member -> member, member -> query.ask(member, new ListKinds())));
         pending.forEach((member, answer) -> {
             try {
                 answers.put(member, answer.join());

@@ -115,7 +115,7 @@ class InstancesApiTests {
                 .findAny()
                 .orElseThrow();
         Semaphore thaw = new Semaphore(0);
-        member.getExecutionService().execute("instance-queries", thaw::acquireUninterruptibly);
+        member.getExecutionService().execute("question-DescribeInstance", thaw::acquireUninterruptibly);
 
         try {
             assertThat(mvc.get().uri(INSTANCES)).bodyJson().isLenientlyEqualTo("""

@@ -7,7 +7,6 @@ import static org.mockito.Mockito.mock;
 import com.hazelcast.client.test.TestHazelcastFactory;
 import com.hazelcast.config.Config;
 import dev.dispatch.engine.boot.KindDirectory.Description;
-import dev.dispatch.engine.store.membership.PeerQuery;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.cluster.Permit;
 import dev.dispatch.grid.member.MemberConfig;
@@ -43,7 +42,6 @@ class KindDirectoryTests {
     private KindDirectory start(Description kind) {
         Config config = new Config().setProperty("hazelcast.logging.type", "none");
         config.getMemberAttributeConfig().setAttribute(MemberConfig.KINDS, kind.name());
-        PeerQuery.configure(config);
         KindDirectory.configure(config);
         return new KindDirectory(factory.newHazelcastInstance(config), mock(Gate.class, call -> permit), List.of(kind));
     }

@@ -3,36 +3,28 @@ package dev.dispatch.engine.cluster.protocol;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceAware;
 import dev.dispatch.engine.model.Acknowledgment;
 import dev.dispatch.engine.model.mailbox.Reply;
-import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.PeerMessage;
 import dev.dispatch.grid.member.transport.Transport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries acknowledgments from the owners of rosters to waiting callers. Best effort: a caller that gets none repeats its call. Thread-safe. */
 public final class Acknowledgments {
 
-    private static final String KEY = "acknowledgments";
-
-    static final CompactType<Message> TYPE = new CompactType<>(
-            "dispatch.acknowledgments",
-            new Message(List.of()),
-            in -> new Message(List.of(Objects.requireNonNull(in.readArrayOfCompact("all", Acknowledgment.class)))),
-            (out, message) -> out.writeArrayOfCompact("all", message.all.toArray(Acknowledgment[]::new)));
+    /** The acknowledgments for the callers of one instance. */
+    record Message(List<Acknowledgment> all) {}
 
     private static final Logger log = LoggerFactory.getLogger(Acknowledgments.class);
 
@@ -55,14 +47,14 @@ public final class Acknowledgments {
             try {
                 for (Member other : member.getCluster().getMembers()) {
                     if (id.equals(other.getAttribute(MemberConfig.PROCESS))) {
-                        transport.execute(other, new Message(all));
+                        transport.execute(other, new PeerMessage(new Message(all)));
                     }
                 }
             } catch (HazelcastException | IllegalStateException e) {
                 log.debug("Could not acknowledge calls; their callers repeat them", e);
             }
         });
-        member.getUserContext().put(KEY, created);
+        PeerMessage.receive(member, Message.class, message -> created.receive(message.all()));
         return created;
     }
 
@@ -105,26 +97,6 @@ public final class Acknowledgments {
             if (waiting != null) {
                 waiting.complete(each);
             }
-        }
-    }
-
-    /** Runs at the instance of the callers. */
-    static final class Message implements Runnable, HazelcastInstanceAware {
-        private final List<Acknowledgment> all;
-        private @Nullable Acknowledgments receiver;
-
-        Message(List<Acknowledgment> all) {
-            this.all = all;
-        }
-
-        @Override
-        public void setHazelcastInstance(HazelcastInstance member) {
-            receiver = (Acknowledgments) member.getUserContext().get(KEY);
-        }
-
-        @Override
-        public void run() {
-            Objects.requireNonNull(receiver).receive(all);
         }
     }
 }

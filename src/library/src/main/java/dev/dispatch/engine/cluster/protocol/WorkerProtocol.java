@@ -2,6 +2,7 @@ package dev.dispatch.engine.cluster.protocol;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
+import dev.dispatch.engine.cluster.protocol.CommitterQuery.FindHeapShortage;
 import dev.dispatch.engine.model.Acknowledgment;
 import dev.dispatch.engine.model.CheckpointMail;
 import dev.dispatch.engine.model.Exchange;
@@ -66,7 +67,7 @@ public final class WorkerProtocol {
                         new Call(call.specimen()),
                         in -> new Call(call.read(in)),
                         (out, each) -> call.write(out, each.request())),
-                Acknowledgments.TYPE,
+                recordType("dispatch.acknowledgments", Acknowledgments.Message.class),
                 recordType("dispatch.message", Message.class),
                 recordType("dispatch.message-caller", Message.Caller.class),
                 recordType("dispatch.envelope", Envelope.class),

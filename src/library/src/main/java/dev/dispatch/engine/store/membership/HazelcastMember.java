@@ -5,14 +5,12 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.config.Config;
-import com.hazelcast.config.ExecutorConfig;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceAware;
 import dev.dispatch.engine.store.membership.LocalMember.Peer;
-import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.MemberReset;
 import dev.dispatch.grid.member.MemberShutdownState;
+import dev.dispatch.grid.member.PeerQuery;
 import dev.dispatch.grid.member.RecordCodec;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -22,19 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The Hazelcast member of this instance. Thread-safe. */
 final class HazelcastMember implements LocalMember {
-    private static final String EXECUTOR = "membership";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -45,47 +36,33 @@ final class HazelcastMember implements LocalMember {
      */
     record Pong(boolean actsWithSender, long seenAt) {}
 
-    private record Responder(Function<UUID, Pong> answers) {}
+    private record Ping(UUID sender) {}
 
     private record View(Set<Member> members, Map<UUID, Peer> peers) {}
 
     private final UUID self;
     private final Cluster cluster;
     private final MemberShutdownState state;
-    private final RemoteExecutor questions;
+    private final PeerQuery<Ping, Pong> pings;
     private final CompletionStage<MemberReset> reset;
     private volatile View view = new View(Set.of(), Map.of());
 
     /** {@code reset} completes when the member may be reset. */
     HazelcastMember(HazelcastInstance hazelcast, CompletionStage<MemberReset> reset) {
-        // Has a thread only while pings are sent
-        Executor sender = new ThreadPoolExecutor(
-                0,
-                1,
-                1,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> RemoteExecutor.daemon("membership-ping", task));
         this.cluster = hazelcast.getCluster();
         this.self = process(cluster.getLocalMember());
         this.state = new MemberShutdownState(hazelcast);
-        this.questions = new RemoteExecutor(hazelcast, EXECUTOR, TIMEOUT, sender);
+        this.pings = new PeerQuery<>(hazelcast, TIMEOUT);
         this.reset = reset;
     }
 
     /** {@code answers} gets the process of each instance that pings this one. */
     static void configure(Config config, Function<UUID, Pong> answers) {
-        config.addExecutorConfig(new ExecutorConfig(EXECUTOR, 1).setStatisticsEnabled(false));
-        config.getUserContext().put(EXECUTOR, new Responder(answers));
-        CompactType.register(
+        PeerQuery.configure(
                 config,
-                List.of(
-                        RecordCodec.recordType("dispatch.pong", Pong.class),
-                        new CompactType<>(
-                                "dispatch.ping",
-                                new Ping(new UUID(0, 0)),
-                                in -> new Ping(UUID.fromString(in.readString("sender"))),
-                                (out, ping) -> out.writeString("sender", ping.sender.toString()))));
+                RecordCodec.recordType("dispatch.ping", Ping.class),
+                RecordCodec.recordType("dispatch.pong", Pong.class));
+        PeerQuery.answer(config.getUserContext(), Ping.class, ping -> answers.apply(ping.sender()));
     }
 
     static UUID process(Member member) {
@@ -142,7 +119,7 @@ final class HazelcastMember implements LocalMember {
     }
 
     CompletableFuture<Pong> ask(UUID member) {
-        return questions.ask(member, new Ping(self));
+        return pings.ask(member, new Ping(self));
     }
 
     /** The oldest member, unless that is this one. */
@@ -153,25 +130,5 @@ final class HazelcastMember implements LocalMember {
     @Override
     public CompletionStage<?> rejoin(List<InetSocketAddress> listed) {
         return reset.thenCompose(allowed -> allowed.rejoin(listed));
-    }
-
-    /** Runs at the member that is asked. */
-    private static final class Ping implements Callable<@Nullable Pong>, HazelcastInstanceAware {
-        private final UUID sender;
-        private @Nullable Responder responder;
-
-        Ping(UUID sender) {
-            this.sender = sender;
-        }
-
-        @Override
-        public void setHazelcastInstance(HazelcastInstance hazelcast) {
-            responder = (Responder) hazelcast.getUserContext().get(EXECUTOR);
-        }
-
-        @Override
-        public @Nullable Pong call() {
-            return responder == null ? null : responder.answers().apply(sender);
-        }
     }
 }

@@ -15,9 +15,9 @@ import dev.dispatch.grid.cluster.AloneCheck;
 import dev.dispatch.grid.cluster.Instance;
 import dev.dispatch.grid.cluster.Instances;
 import dev.dispatch.grid.cluster.Permit;
-import dev.dispatch.grid.member.CompactType;
 import dev.dispatch.grid.member.HostName;
 import dev.dispatch.grid.member.MemberConfig;
+import dev.dispatch.grid.member.PeerQuery;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -102,13 +102,15 @@ public final class Overview {
         }
     }
 
+    private record DescribeInstance() {}
+
     /** What only an instance itself knows. */
     private record Answer(
             @Nullable String trouble, @Nullable StoreLag store) {}
 
     private final Cluster cluster;
     private final Set<Partition> partitions;
-    private final PeerQuery<Answer> query;
+    private final PeerQuery<DescribeInstance, Answer> query;
     private final Instances instances;
     private final AloneCheck alone;
     private final Optional<WorkerStore> store;
@@ -128,7 +130,8 @@ public final class Overview {
         this.alone = alone;
         this.store = store;
         this.directory = directory;
-        this.query = new PeerQuery<>(hazelcast, "overview", TIMEOUT, this::answer);
+        this.query = new PeerQuery<>(hazelcast, TIMEOUT);
+        PeerQuery.answer(hazelcast.getUserContext(), DescribeInstance.class, question -> answer());
     }
 
     /** Adds the protocol, and what does not change while this instance runs. {@code version} is that of the application. */
@@ -142,11 +145,11 @@ public final class Overview {
         Optional.ofNullable(Overview.class.getPackage().getImplementationVersion())
                 .ifPresent(known -> attributes.setAttribute(MemberConfig.DISPATCH_VERSION, known));
 
-        CompactType.register(
+        PeerQuery.configure(
                 config,
-                List.of(
-                        recordType("dispatch.overview-answer", Answer.class),
-                        recordType("dispatch.store-lag", StoreLag.class)));
+                recordType("dispatch.describe-instance", DescribeInstance.class),
+                recordType("dispatch.overview-answer", Answer.class),
+                recordType("dispatch.store-lag", StoreLag.class));
     }
 
     /** Asks all instances at once, and waits a second at most. */
@@ -182,10 +185,12 @@ public final class Overview {
         if (member.localMember()) {
             return CompletableFuture.completedFuture(Optional.of(answer()));
         }
-        return query.ask(member.getUuid()).thenApply(Optional::of).exceptionally(failure -> {
-            log.debug("{} did not answer", member, failure);
-            return Optional.empty();
-        });
+        return query.ask(member.getUuid(), new DescribeInstance())
+                .thenApply(Optional::of)
+                .exceptionally(failure -> {
+                    log.debug("{} did not answer", member, failure);
+                    return Optional.empty();
+                });
     }
 
     private Answer answer() {

@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.outbox;
 
 import static dev.dispatch.grid.member.RecordCodec.recordType;
 
+import dev.dispatch.engine.cluster.protocol.CommitterQuery.WakeRelay;
 import dev.dispatch.grid.member.CompactType;
 import java.util.List;
 

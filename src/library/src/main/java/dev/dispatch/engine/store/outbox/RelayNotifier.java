@@ -2,6 +2,7 @@ package dev.dispatch.engine.store.outbox;
 
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.protocol.CommitterQuery.WakeRelay;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.Collection;
 import java.util.HashMap;

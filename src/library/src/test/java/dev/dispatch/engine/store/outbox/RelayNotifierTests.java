@@ -9,6 +9,7 @@ import static org.mockito.Mockito.when;
 
 import com.hazelcast.cluster.Member;
 import dev.dispatch.engine.cluster.KindRosters;
+import dev.dispatch.engine.cluster.protocol.CommitterQuery.WakeRelay;
 import dev.dispatch.grid.roster.RosterId;
 import java.util.List;
 import java.util.Optional;
