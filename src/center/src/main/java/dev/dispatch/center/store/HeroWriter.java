@@ -3,6 +3,7 @@ package dev.dispatch.center.store;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.roster.WorkerSnapshot;
 import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.RejectedRowSearch;
 import dev.dispatch.grid.sql.StatementPipeline;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.grid.sql.Upsert;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes heroes to their table. A late or repeated write is harmless, because an older state never replaces a newer one. */
@@ -71,42 +71,11 @@ final class HeroWriter {
                 return columns;
             });
         };
+        RejectedRowSearch<Row> search = new RejectedRowSearch<>(database.dialect(), upsert);
         Map<Row, String> rejected = new HashMap<>();
-        boolean isAnySaved = false;
         for (int from = 0; from < rows.size(); from += SAVE_SIZE) {
-            isAnySaved =
-                    bisect(rows.subList(from, Math.min(from + SAVE_SIZE, rows.size())), upsert, isAnySaved, rejected);
+            rejected.putAll(search.findRejected(rows.subList(from, Math.min(from + SAVE_SIZE, rows.size()))));
         }
         return rejected;
-    }
-
-    /** Saves rows, and finds those that the database rejects. Returns whether any row is saved, by this call or an earlier one. */
-    private boolean bisect(List<Row> rows, Consumer<List<Row>> upsert, boolean wasAnySaved, Map<Row, String> rejected) {
-        try {
-            upsert.accept(rows);
-            return true;
-        } catch (StoreException e) {
-            String reason = database.rejectionReason(e);
-            if (!wasAnySaved && rejected.size() >= Database.MAX_REJECTED) {
-                throw e;
-            }
-            if (rows.size() > 1) {
-                // Not the first and the second half, so that the first rows that are tried alone come from everywhere
-                boolean isAnySaved = bisect(everySecond(rows, 0), upsert, wasAnySaved, rejected);
-                return bisect(everySecond(rows, 1), upsert, isAnySaved, rejected);
-            }
-            if (rejected.isEmpty()) {
-                upsert.accept(List.of()); // fails if the reason is no row, such as a missing table
-            }
-            rejected.put(rows.get(0), reason);
-            return wasAnySaved;
-        }
-    }
-
-    private static List<Row> everySecond(List<Row> rows, int first) {
-        return IntStream.range(0, rows.size())
-                .filter(index -> index % 2 == first)
-                .mapToObj(rows::get)
-                .toList();
     }
 }

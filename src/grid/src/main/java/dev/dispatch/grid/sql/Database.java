@@ -243,20 +243,15 @@ public class Database {
         }
     }
 
-    /** Why the database rejects a row. Throws the failure again if the whole store has failed. */
-    public String rejectionReason(StoreException failure) {
-        if (failure.getCause() instanceof SQLException cause && dialect().rejectsRow(cause)) {
-            return Dialect.message(cause);
-        }
-        throw failure;
-    }
-
     /** Deletes old rows, and returns how many. If the database rejects that, such as because of a foreign key, saves still go on. */
     public int cleanUp(Function<JdbcTemplate, Integer> deletion) {
         try {
             return write(deletion);
         } catch (StoreException e) {
-            log.warn("{} keeps rows that ended long ago ({}); retrying later", place, rejectionReason(e));
+            if (!(e.getCause() instanceof SQLException cause) || !dialect().rejectsRow(cause)) {
+                throw e;
+            }
+            log.warn("{} keeps rows that ended long ago ({}); retrying later", place, Dialect.message(cause));
             return 0;
         }
     }

@@ -4,55 +4,83 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 
 /**
- * Finds the rows that a database rejects, by bisection in a transaction that the caller rolls back. Accepted rows stay written during the
- * search, so it also finds a row that only conflicts with another one of the same save.
+ * Finds the rows that a database rejects, by bisection. Accepted rows stay written during the search, so it also finds
+ * a row that only conflicts with another one of the same save.
  */
 public final class RejectedRowSearch<R> {
     private static final String SAVEPOINT = "SAVEPOINT dispatch_search";
 
     private final Dialect dialect;
-    private final StatementPipeline pipeline;
     private final Consumer<List<R>> writer;
-    private final Runnable deferredCheck;
     private final Map<R, String> rejected = new LinkedHashMap<>();
     private boolean isAnyAccepted;
 
-    /** {@code failure} is that of the save with all rows. */
+    /** Searches with a writer that writes all of its rows or none, such as in a transaction of its own. */
+    public RejectedRowSearch(Dialect dialect, Consumer<List<R>> writer) {
+        this.dialect = dialect;
+        this.writer = writer;
+    }
+
+    /** Searches in one transaction, which the caller rolls back. {@code failure} is that of the save with all rows. */
     public RejectedRowSearch(
             Dialect dialect, StatementPipeline pipeline, SQLException failure, Consumer<List<R>> writer) {
+        Runnable deferredCheck = dialect.deferredCheck(pipeline.jdbc(), failure);
         this.dialect = dialect;
-        this.pipeline = pipeline;
-        this.writer = writer;
-        this.deferredCheck = dialect.deferredCheck(pipeline.jdbc(), failure);
+        this.writer = rows -> {
+            pipeline.jdbc().execute(SAVEPOINT);
+            try {
+                writer.accept(rows);
+                pipeline.flush();
+                deferredCheck.run();
+            } catch (DataAccessException e) {
+                if (reason(e) != null) {
+                    dialect.rollBackTo(pipeline.jdbc(), SAVEPOINT);
+                    pipeline.jdbc().execute("RELEASE " + SAVEPOINT);
+                }
+                throw e;
+            }
+            pipeline.jdbc().execute("RELEASE " + SAVEPOINT);
+        };
     }
 
-    /** The rejected rows with the reasons. Empty if there are more than {@link Database#MAX_REJECTED}, and no row is accepted. */
+    /**
+     * Writes rows, and returns all that this search has found rejected so far, with the reasons. Throws the writer's
+     * failure if its cause is no row, or if the database rejects more than {@link Database#MAX_REJECTED} rows and accepts none.
+     */
     public Map<R, String> findRejected(List<R> rows) {
-        writer.accept(List.of());
-        pipeline.flush(); // fails if the reason is no row, such as a missing table
-        return rows.isEmpty() || bisect(rows, rows) ? rejected : Map.of();
+        if (!rows.isEmpty()) {
+            bisect(rows, 0, rows.size());
+        }
+        return rejected;
     }
 
-    /** Returns false if it gives up. */
-    private boolean bisect(List<R> rows, List<R> all) {
-        String reason = tryWrite(rows);
-        if (reason == null) {
-            return true;
+    private void bisect(List<R> rows, int from, int to) {
+        RuntimeException rejection = tryWrite(rows.subList(from, to));
+        if (rejection == null) {
+            return;
         }
-        if (rows.size() > 1) {
-            int half = rows.size() / 2;
-            return bisect(rows.subList(0, half), all) && bisect(rows.subList(half, rows.size()), all);
+        if (to - from > 1) {
+            int middle = (from + to) / 2;
+            bisect(rows, from, middle);
+            bisect(rows, middle, to);
+            return;
         }
-        rejected.put(rows.get(0), reason);
-        return isAnyAccepted
-                || rejected.size() <= Database.MAX_REJECTED
-                || acceptsSample(all.subList(rejected.size(), all.size()));
+        if (rejected.isEmpty()) {
+            writer.accept(List.of()); // fails if the reason is no row, such as a missing table
+        }
+        rejected.put(rows.get(from), Objects.requireNonNull(reason(rejection)));
+        if (!isAnyAccepted
+                && rejected.size() > Database.MAX_REJECTED
+                && !acceptsSample(rows.subList(to, rows.size()))) {
+            throw rejection;
+        }
     }
 
     /** The database may reject only the kind that comes first. */
@@ -62,24 +90,23 @@ public final class RejectedRowSearch<R> {
                 .anyMatch(index -> tryWrite(List.of(rows.get(index))) == null);
     }
 
-    /** Returns why the database rejects these rows; null if it accepts them. */
-    private @Nullable String tryWrite(List<R> rows) {
-        pipeline.jdbc().execute(SAVEPOINT);
-        String reason = null;
+    /** Returns the failure if the database rejects these rows; null if it accepts them. */
+    private @Nullable RuntimeException tryWrite(List<R> rows) {
         try {
             writer.accept(rows);
-            pipeline.flush();
-            deferredCheck.run();
             isAnyAccepted = true;
-        } catch (DataAccessException e) {
-            SQLException cause = Database.sqlCause(e);
-            if (cause == null || !dialect.rejectsRow(cause)) {
+            return null;
+        } catch (DataAccessException | StoreException e) {
+            if (reason(e) == null) {
                 throw e;
             }
-            reason = Dialect.message(cause);
-            dialect.rollBackTo(pipeline.jdbc(), SAVEPOINT);
+            return e;
         }
-        pipeline.jdbc().execute("RELEASE " + SAVEPOINT);
-        return reason;
+    }
+
+    /** Returns null if no row can be the cause of this failure. */
+    private @Nullable String reason(RuntimeException failure) {
+        SQLException cause = Database.sqlCause(failure);
+        return cause != null && dialect.rejectsRow(cause) ? Dialect.message(cause) : null;
     }
 }
