@@ -90,6 +90,14 @@ public final class ArchitectureRules {
             .resideInAPackage("com.hazelcast..");
 
     @ArchTest
+    static final ArchRule internalsOfHazelcastStayInTheMember = noClasses()
+            .that()
+            .resideOutsideOfPackage("dev.dispatch.grid.member..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("com.hazelcast..internal..", "com.hazelcast..impl..");
+
+    @ArchTest
     static final ArchRule theWebStaysAtTheEdge = noClasses()
             .that()
             .resideOutsideOfPackages(

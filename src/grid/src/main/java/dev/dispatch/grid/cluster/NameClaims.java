@@ -1,9 +1,10 @@
 package dev.dispatch.grid.cluster;
 
+import static dev.dispatch.grid.member.HazelcastInternals.memberListVersion;
+
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
-import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.NoDataMemberInClusterException;
 import dev.dispatch.grid.member.MemberConfig;
@@ -224,7 +225,7 @@ public record NameClaims(
     }
 
     private @Nullable Claim claim(String name, Claim mine) {
-        versions().set(mine.member(), memberListVersion()); // before others can see the claim
+        versions().set(mine.member(), memberListVersion(hazelcast)); // before others can see the claim
         while (true) {
             Claim holder = claims().putIfAbsent(name, mine);
             if (holder == null || holder.equals(mine)) {
@@ -261,11 +262,8 @@ public record NameClaims(
      */
     private boolean mayLive(Claim claim) {
         int theirs = Objects.requireNonNullElse(versions().get(claim.member()), 0); // older instances write none
-        return memberListVersion() < theirs || member(claim).isPresent(); // in this order, as the list can change
-    }
-
-    private int memberListVersion() {
-        return ((ClusterServiceImpl) hazelcast.getCluster()).getMemberListVersion();
+        return memberListVersion(hazelcast) < theirs
+                || member(claim).isPresent(); // in this order, as the list can change
     }
 
     private IMap<UUID, Integer> versions() {

@@ -11,13 +11,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.springframework.util.ReflectionUtils;
 
-/** Reaches behind the public interface of Hazelcast. Check its callers with each upgrade of Hazelcast. */
+/** Reaches behind the public interface of Hazelcast. {@code HazelcastInternalsTests} checks what the compiler cannot. */
 public final class HazelcastInternals {
+    // Hazelcast tells some events only to its log
+    static final String REFUSAL_LOGGER = "com.hazelcast.security";
+    static final String INCOMPATIBLE = "Incompatible partition count";
+    static final String MASTER_NOT_SET = "Cannot set master address to ";
+
     private HazelcastInternals() {}
 
     /** The member must be running. */
     public static Node node(HazelcastInstance hazelcast) {
         return ((HazelcastInstanceProxy) hazelcast).getOriginal().node;
+    }
+
+    /** The version of a member's view of its cluster. */
+    public static int memberListVersion(HazelcastInstance hazelcast) {
+        return ((ClusterServiceImpl) hazelcast.getCluster()).getMemberListVersion();
     }
 
     static Field clusterServiceField(String name) {

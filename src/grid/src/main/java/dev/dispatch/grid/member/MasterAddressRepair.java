@@ -46,7 +46,7 @@ final class MasterAddressRepair implements LogListener {
     @Override
     @SuppressWarnings("LockNotBeforeTry") // joinAndRepair unlocks
     public void log(LogEvent event) {
-        if (!String.valueOf(event.getLogRecord().getMessage()).contains("Cannot set master address to null")) {
+        if (!String.valueOf(event.getLogRecord().getMessage()).contains(HazelcastInternals.MASTER_NOT_SET + "null")) {
             return;
         }
         if (Thread.currentThread().equals(joining)) {

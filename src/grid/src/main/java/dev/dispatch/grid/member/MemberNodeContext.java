@@ -96,8 +96,6 @@ final class MemberNodeContext extends DefaultNodeContext {
             @Override
             public void afterStart() {
                 super.afterStart();
-                UnreadStatistics.stop(node);
-                FuturePoll.stop(node);
                 started = true;
             }
         };
@@ -150,9 +148,9 @@ final class MemberNodeContext extends DefaultNodeContext {
     public Server createServer(Node node, ServerSocketRegistry sockets, LocalAddressRegistry addresses) {
         // Hazelcast tells the reason only to its log
         node.loggingService.addLogListener(Level.SEVERE, event -> {
-            refused |= event.getLogRecord().getLoggerName().equals("com.hazelcast.security");
+            refused |= event.getLogRecord().getLoggerName().equals(HazelcastInternals.REFUSAL_LOGGER);
             // Members compare this setting by the name of its property, which the starter relocates
-            if (String.valueOf(event.getLogRecord().getMessage()).contains("Incompatible partition count")) {
+            if (String.valueOf(event.getLogRecord().getMessage()).contains(HazelcastInternals.INCOMPATIBLE)) {
                 incompatible = true;
                 // The member ends next, and its search would log that with a stack trace
                 LoggingSystem.get(getClass().getClassLoader())
