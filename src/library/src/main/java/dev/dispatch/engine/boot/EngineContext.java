@@ -4,6 +4,7 @@ import static dev.dispatch.engine.boot.WorkersAutoConfiguration.bind;
 
 import dev.dispatch.engine.store.membership.MembershipService;
 import dev.dispatch.engine.store.membership.Overview;
+import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.grid.cluster.Meters;
 import dev.dispatch.grid.cluster.MicrometerMeters;
 import dev.dispatch.grid.cluster.TaskFailures;
@@ -12,7 +13,6 @@ import dev.dispatch.grid.member.MemberConfig;
 import dev.dispatch.grid.member.MemberConfigCustomizer;
 import dev.dispatch.grid.settings.DispatchProperties;
 import dev.dispatch.grid.settings.InvalidSettingsException;
-import dev.dispatch.grid.settings.TestEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
 import dev.dispatch.engine.model.state.StateCodec;
+import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.engine.turn.TurnObserver;
 import dev.dispatch.engine.turn.TurnRollbackInterceptor;
 import dev.dispatch.engine.turn.WorkerKind;
@@ -16,7 +17,6 @@ import dev.dispatch.engine.turn.recurring.JobRegistry;
 import dev.dispatch.engine.turn.recurring.RecurringMethod;
 import dev.dispatch.grid.settings.InvalidSettingsException;
 import dev.dispatch.grid.settings.StartRefusedException;
-import dev.dispatch.grid.settings.TestEnvironment;
 import dev.dispatch.worker.Recurring;
 import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;

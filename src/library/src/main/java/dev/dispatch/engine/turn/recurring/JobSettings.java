@@ -1,8 +1,8 @@
 package dev.dispatch.engine.turn.recurring;
 
+import dev.dispatch.engine.turn.TestEnvironment;
 import dev.dispatch.engine.turn.WorkerSettings;
 import dev.dispatch.grid.settings.SettingNames;
-import dev.dispatch.grid.settings.TestEnvironment;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;

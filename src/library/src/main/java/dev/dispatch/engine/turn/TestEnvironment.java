@@ -1,5 +1,6 @@
-package dev.dispatch.grid.settings;
+package dev.dispatch.engine.turn;
 
+import dev.dispatch.grid.settings.SettingNames;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
