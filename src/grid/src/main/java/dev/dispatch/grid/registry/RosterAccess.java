@@ -30,6 +30,9 @@ public interface RosterAccess {
     /** Throws an {@link InsufficientMemoryException} unless so many more bytes fit into the heaps. */
     default void reserve(long bytes) {}
 
+    /** Keeps reserved bytes from other callers while they are not sent yet. A negative number releases them. */
+    default void hold(long bytes) {}
+
     /** Throws if this instance accepts no calls, such as after its stop. */
     default void requireOpen() {}
 
