@@ -1,7 +1,10 @@
 package dev.dispatch.engine.call;
 
+import dev.dispatch.engine.cluster.HeapBudget;
+import dev.dispatch.engine.cluster.HeapLimit;
 import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.model.mailbox.Reply;
+import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.grid.cluster.Gate;
 import dev.dispatch.grid.registry.LocatedWorker;
 import dev.dispatch.grid.registry.RosterAccess;
@@ -16,12 +19,11 @@ import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The rosters of a kind in the cluster. Refuses calls before this instance has joined, and after it has begun to leave. Thread-safe. */
 final class ClusterRosters implements RosterAccess, ReplySource {
-    private record Connection(RosterAccess client, ReplySource replies, LongConsumer reserveHeap, Gate gate) {}
+    private record Connection(RosterAccess client, ReplySource replies, HeapBudget heap, Gate gate) {}
 
     /** Each change holds the read lock. */
     private final ReadWriteLock changes = new ReentrantReadWriteLock();
@@ -30,8 +32,8 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     private volatile @Nullable String refusal;
 
     /** Accepts calls from now on. */
-    void open(RosterAccess client, ReplySource replies, LongConsumer reserveHeap, Gate gate) {
-        connection = new Connection(client, replies, reserveHeap, gate);
+    void open(RosterAccess client, ReplySource replies, HeapBudget heap, Gate gate) {
+        connection = new Connection(client, replies, heap, gate);
     }
 
     /** Refuses all further calls, with this message. */
@@ -77,8 +79,13 @@ final class ClusterRosters implements RosterAccess, ReplySource {
     public void reserve(long bytes) {
         Connection opened = connection;
         if (opened != null && refusal == null) {
-            opened.reserveHeap().accept(bytes);
+            opened.heap().reserve(bytes, CurrentTurn.isPresent() ? HeapLimit.TURNS : HeapLimit.CALLS);
         }
+    }
+
+    @Override
+    public void hold(long bytes) {
+        Objects.requireNonNullElseGet(connection, this::connection).heap().hold(bytes);
     }
 
     @Override

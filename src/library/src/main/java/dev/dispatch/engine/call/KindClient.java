@@ -1,7 +1,6 @@
 package dev.dispatch.engine.call;
 
 import dev.dispatch.engine.cluster.HeapBudget;
-import dev.dispatch.engine.cluster.HeapLimit;
 import dev.dispatch.engine.cluster.KindRosterClient;
 import dev.dispatch.engine.cluster.protocol.Acknowledgments;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
@@ -16,7 +15,6 @@ import dev.dispatch.engine.store.StoreReader;
 import dev.dispatch.engine.store.WorkerStore;
 import dev.dispatch.engine.store.outbox.OutboxRelay;
 import dev.dispatch.engine.store.outbox.OutboxWriter;
-import dev.dispatch.engine.turn.CurrentTurn;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.engine.turn.pool.CallerLimit;
 import dev.dispatch.grid.cluster.Instances;
@@ -80,7 +78,7 @@ public final class KindClient<S> implements OutboxRelay.Kind {
         rosters.open(
                 store.map(opened -> opened.durableCalls(kind.name(), client)).orElse(client),
                 (send, timeout) -> shared.callers().admit(() -> replies.await(send, timeout)),
-                bytes -> shared.heap().reserve(bytes, CurrentTurn.isPresent() ? HeapLimit.TURNS : HeapLimit.CALLS),
+                shared.heap(),
                 client.gate());
     }
 

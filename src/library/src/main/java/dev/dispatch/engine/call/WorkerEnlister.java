@@ -59,20 +59,29 @@ final class WorkerEnlister<S> {
                 firstChunk.add(worker);
             }
         }
-        reserve(names, bytes);
+        long reserved = reserve(names, bytes);
+        long held = Math.max(0, reserved - CHUNK_BYTES); // for the chunks after the one that is being sent
+        rosters.hold(held);
 
         long enlisted = 0;
         List<NewWorker> chunk = new ArrayList<>();
         long chunkBytes = 0;
-        for (int index = 0; index < entries.size(); index++) {
-            NewWorker worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
-            chunk.add(worker);
-            chunkBytes += bytes(worker);
-            if (chunkBytes >= CHUNK_BYTES || index == entries.size() - 1) {
-                enlisted += send(chunk);
-                chunk.clear();
-                chunkBytes = 0;
+        try {
+            for (int index = 0; index < entries.size(); index++) {
+                NewWorker worker = index < firstChunk.size() ? firstChunk.get(index) : encode.apply(index);
+                chunk.add(worker);
+                chunkBytes += bytes(worker);
+                if (chunkBytes >= CHUNK_BYTES || index == entries.size() - 1) {
+                    enlisted += send(chunk);
+                    long released = Math.min(held, chunkBytes);
+                    rosters.hold(-released);
+                    held -= released;
+                    chunk.clear();
+                    chunkBytes = 0;
+                }
             }
+        } finally {
+            rosters.hold(-held);
         }
         return enlisted;
     }
@@ -94,16 +103,19 @@ final class WorkerEnlister<S> {
     }
 
     /**
-     * If the memory does not suffice, only new names count, because an application may enlist all its workers at each
-     * start.
+     * Returns the reserved bytes. If the memory does not suffice, only new names count, because an application may
+     * enlist all its workers at each start.
      */
-    private void reserve(List<String> names, long bytes) {
+    private long reserve(List<String> names, long bytes) {
         try {
             rosters.reserve(bytes);
+            return bytes;
         } catch (InsufficientMemoryException e) {
             long newNames = (long) names.size()
                     - rosters.count(WorkerSelection.named(names)).workers();
-            rosters.reserve(bytes / names.size() * newNames);
+            long newBytes = bytes / names.size() * newNames;
+            rosters.reserve(newBytes);
+            return newBytes;
         }
     }
 

@@ -53,6 +53,7 @@ public final class HeapBudget {
     private HeapUsage usage = HeapUsage.UNKNOWN;
     private @Nullable Measurement latest;
     private long granted;
+    private long held;
 
     public HeapBudget(Supplier<CompletableFuture<HeapUsage>> survey, LongSupplier nanoTime) {
         this.survey = survey;
@@ -78,6 +79,12 @@ public final class HeapBudget {
                         usage.explain()));
             }
         }
+    }
+
+    /** Keeps reserved bytes through measurements, which cannot see them before they are sent. A negative number releases them. */
+    public synchronized void hold(long bytes) {
+        held += bytes;
+        granted += Math.max(0, -bytes); // the last measurement may have missed them
     }
 
     /** Reserves memory for a row of the outbox. Returns false if the row must wait. */
@@ -118,7 +125,7 @@ public final class HeapBudget {
 
     /** New workers spread over all instances. If they do not, the next measurement shows that soon. */
     private long remaining(HeapLimit limit) {
-        return Math.max(0, (long) ((double) free.getOrDefault(limit, Long.MAX_VALUE) / usage.share()) - granted);
+        return Math.max(0, (long) ((double) free.getOrDefault(limit, Long.MAX_VALUE) / usage.share()) - granted - held);
     }
 
     private boolean take(long bytes, HeapLimit limit) {

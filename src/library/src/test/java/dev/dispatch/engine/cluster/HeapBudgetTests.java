@@ -72,6 +72,18 @@ class HeapBudgetTests {
     }
 
     @Test
+    void measurementKeepsWhatALargeBatchHasNotSentYet() {
+        long batch = CAPACITY * 2 / 3;
+        budget.reserve(batch, HeapLimit.CALLS);
+        budget.hold(batch);
+        assertThatExceptionOfType(InsufficientMemoryException.class)
+                .isThrownBy(() -> budget.reserve(batch, HeapLimit.CALLS));
+
+        budget.hold(-batch);
+        budget.reserve(batch, HeapLimit.CALLS);
+    }
+
+    @Test
     void turnsHaveBoundedHeadroomInAFullHeap() {
         used = CAPACITY;
         budget.reserve(CAPACITY / 20, HeapLimit.TURNS);
