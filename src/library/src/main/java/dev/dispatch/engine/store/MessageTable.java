@@ -38,15 +38,15 @@ final class MessageTable {
 
     private static final String BYTES = "CASE WHEN status = 'DEAD' THEN 0 ELSE octet_length(body) END";
 
-    static final String SUM_BYTES = """
-            SELECT sum(%s + %s + octet_length(name) + coalesce(octet_length(failure), 0)) FROM dispatch_messages WHERE kind = ? AND roster = ?""".formatted(Message.FIXED_BYTES, BYTES);
+    static final String HEAP_BYTES =
+            "%s + %s + octet_length(name) + coalesce(octet_length(failure), 0)".formatted(Message.FIXED_BYTES, BYTES);
 
     private static final String SELECT_PAGE = UPSERT.select()
             .replace(
                     "body",
                     "%1$s AS bytes, CASE WHEN %1$s BETWEEN 1 AND :bytes THEN body END AS body".formatted(BYTES));
 
-    private static final long BEFORE_ARRIVALS = -1;
+    static final long BEFORE_ARRIVALS = -1;
 
     private record Row(RosterId roster, Envelope envelope, long bytes) {}
 

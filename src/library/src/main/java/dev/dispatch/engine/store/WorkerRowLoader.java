@@ -10,13 +10,13 @@ import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.store.StoreTable;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
@@ -39,8 +39,12 @@ final class WorkerRowLoader {
             .collect(Collectors.joining(
                     ", ", "", ", CASE WHEN ended_at < :since THEN 0 ELSE " + BYTES + " END AS bytes"));
 
-    private static final String SUM_BYTES = """
-            SELECT sum(%s + octet_length(name) + octet_length(state)) FROM dispatch_workers WHERE kind = ? AND roster = ? AND ended_at IS NULL""".formatted(WorkerRoster.heapBytes("", new byte[0]));
+    private static final String HEAP_BYTES = "CASE WHEN ended_at IS NULL THEN %s + octet_length(name) + %s ELSE 0 END"
+            .formatted(WorkerRoster.heapBytes("", new byte[0]), BYTES);
+
+    private static final int SIZES_PER_PAGE = 1_000;
+
+    private record RowSize(RosterId roster, Object key, long bytes) {}
 
     /** {@code worker} is null if it ended too long ago, or is too large for its page. */
     private record PageRow(
@@ -91,10 +95,33 @@ final class WorkerRowLoader {
     }
 
     long heapBytes(RosterId roster) {
-        return database.query(jdbc -> Stream.of(SUM_BYTES, MessageTable.SUM_BYTES)
-                .mapToLong(sum -> jdbc.query(sum, (row, index) -> row.getLong(1), roster.kind(), roster.key())
-                        .get(0))
-                .sum());
+        return sum(roster, "dispatch_workers", HEAP_BYTES, "name", BEFORE_NAMES)
+                + sum(roster, "dispatch_messages", MessageTable.HEAP_BYTES, "arrival", MessageTable.BEFORE_ARRIVALS);
+    }
+
+    /** Adds up the sizes page by page, because one statement for a large roster might time out in each try. */
+    private long sum(RosterId roster, String table, String bytes, String key, Object beforeKeys) {
+        Dialect dialect = database.dialect();
+        String select = "SELECT kind, roster, %1$s, %2$s FROM %3$s WHERE %4$s ORDER BY kind, roster, %1$s%5$s"
+                .formatted(key, bytes, table, dialect.afterKey("kind", "roster", key), dialect.limit(SIZES_PER_PAGE));
+        long sum = 0;
+        Object after = beforeKeys;
+        while (true) {
+            Map<String, Object> start = Map.of("kind", roster.kind(), "roster", roster.key(), key, after);
+            List<RowSize> page = database.queryByIndex(jdbc -> JdbcClient.create(jdbc)
+                    .sql(select)
+                    .params(start)
+                    .query((row, index) -> new RowSize(
+                            new RosterId(row.getString(1), row.getInt(2)), row.getObject(3), row.getLong(4)))
+                    .list());
+            List<RowSize> own =
+                    page.stream().filter(row -> row.roster().equals(roster)).toList();
+            sum += own.stream().mapToLong(RowSize::bytes).sum();
+            if (own.size() < SIZES_PER_PAGE) {
+                return sum;
+            }
+            after = own.get(own.size() - 1).key();
+        }
     }
 
     private PageSize.Page<PageRow> readPage(RosterId first, String after, PageSize size, long since) {

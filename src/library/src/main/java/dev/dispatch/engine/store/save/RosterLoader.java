@@ -87,7 +87,7 @@ final class RosterLoader {
     }
 
     private long sizeInStore(RosterId id) {
-        saves.flush(loop.instances().gate().permit()); // calls wait for one query at most
+        saves.flush(loop.instances().gate().permit()); // calls wait for one roster at most
         return table.heapBytes(id);
     }
 
