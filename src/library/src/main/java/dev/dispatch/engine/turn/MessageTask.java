@@ -40,6 +40,9 @@ final class MessageTask<S> implements TurnTask<S> {
     private final @Nullable StoredKeys keys;
     private @Nullable WorkerMessage<S> decoded;
 
+    /** True between {@link #prepare} and {@link #call}. */
+    private boolean isReadingState;
+
     MessageTask(WorkerKind<S> kind, WorkerSnapshot worker, @Nullable StoredKeys keys) {
         this.kind = kind;
         this.worker = worker;
@@ -93,9 +96,10 @@ final class MessageTask<S> implements TurnTask<S> {
         }
         try {
             decoded = decode();
+            isReadingState = true;
             return null;
         } catch (IllegalStateException e) {
-            // Another version has sent the message. If a constructor refuses it instead, the attempt fails
+            // Another version has sent the message. If its own class refuses it instead, the attempt fails
             return postpone(String.valueOf(e.getMessage()), MAX_VERSION_WAIT_MILLIS, now);
         }
     }
@@ -120,6 +124,7 @@ final class MessageTask<S> implements TurnTask<S> {
 
     @Override
     public S call(S state, RunningTurn<S> turn) throws Exception {
+        isReadingState = false;
         turn.addArgument(Objects.requireNonNull(decoded), this::decode);
         return kind.receiver().receive(state, decoded, turn);
     }
@@ -165,6 +170,10 @@ final class MessageTask<S> implements TurnTask<S> {
     public Ending afterFailure(Failure failure, long now) {
         if (failure.isAborted()) {
             return new Ending(Outcome.POSTPONED, entry, now, failure.text());
+        }
+        if (isReadingState) {
+            // The message is not to blame, and the version that has written the state can handle it
+            return postpone(failure.text(), MAX_VERSION_WAIT_MILLIS, now);
         }
         int maxAttempts = message.caller() != null
                 ? 1

@@ -9,6 +9,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.dispatch.engine.cluster.protocol.WorkerCommand.RescheduleWorkers;
+import dev.dispatch.engine.model.NewWorker;
+import dev.dispatch.engine.model.NewWorkers;
 import dev.dispatch.engine.model.WorkerEntry;
 import dev.dispatch.engine.model.mailbox.Envelope;
 import dev.dispatch.engine.model.mailbox.Message;
@@ -138,6 +140,21 @@ class MessageTaskTests {
         assertThat(loop.firstMessage().attempts()).isZero();
         assertThat(loop.firstMessage().failure()).contains(isReceiver ? "type Refund" : "Receiver");
         assertThat(loop.exchanges).isBetween(10, 40);
+    }
+
+    @Test
+    void messageWaitsWhileThisVersionCannotReadTheState(CapturedOutput output) {
+        loop.settings.put("max-attempts", "1");
+        NewWorker ada = new NewWorker("Ada", "{}".getBytes(UTF_8), WorkerEntry.Deadline.planned(Roster.NEVER, 1));
+        loop.roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(ada)), loop.now);
+        loop.send("a");
+        loop.start();
+        loop.pass(5_000);
+
+        assertThat(loop.deadLetters()).isEmpty();
+        assertThat(loop.firstMessage().attempts()).isZero();
+        assertThat(loop.firstMessage().failure()).contains("Cannot read the state");
+        assertThat(output).contains("Cannot read the state");
     }
 
     record Reminder(long at) {

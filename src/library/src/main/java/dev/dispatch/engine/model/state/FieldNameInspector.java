@@ -76,10 +76,6 @@ final class FieldNameInspector extends ValueDeserializerModifier {
                 : beans;
     }
 
-    /**
-     * Returns how an unwrapped property renames its fields. Deserializers expose that only since Jackson 3.1, which Spring Boot 4.0.0
-     * lacks.
-     */
     private static boolean hasAnySetter(
             DeserializationConfig config, BeanDescription bean, BeanDeserializerBase beans) {
         SettableBeanProperty[] arguments = beans.getValueInstantiator().getFromObjectArguments(config);
@@ -92,6 +88,10 @@ final class FieldNameInspector extends ValueDeserializerModifier {
                                         config.getAnnotationIntrospector().hasAnySetter(config, member)));
     }
 
+    /**
+     * Returns how an unwrapped property renames its fields. Deserializers expose that only since Jackson 3.1, which Spring Boot 4.0.0
+     * lacks.
+     */
     private static @Nullable NameTransformer unwrapper(DeserializationConfig config, BeanPropertyDefinition property) {
         AnnotatedMember member = property.getPrimaryMember();
         return member == null ? null : config.getAnnotationIntrospector().findUnwrappingNameTransformer(config, member);

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.JavaType;
+import tools.jackson.databind.deser.impl.MethodProperty;
 import tools.jackson.databind.exc.ValueInstantiationException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -63,7 +66,7 @@ public final class MessageCodec {
      * Reads a whole message. A state keeps its unknown fields for a later turn, but a message is handled only once. So an unknown field is an error.
      *
      * @throws IllegalStateException if this version of the application does not know the type, a field or a value
-     * @throws IllegalArgumentException if a constructor refuses the message, and nothing shows that another version has written it
+     * @throws IllegalArgumentException if a constructor or a setter refuses the message, and nothing shows that another version has written it
      */
     public Object read(String type, byte[] json) {
         StateCodec<Object> codec = codecOf(type);
@@ -71,22 +74,31 @@ public final class MessageCodec {
         try {
             message = codec.read(json);
         } catch (IllegalStateException e) {
-            // The factory method of an enum throws for an unknown constant
-            if (e.getCause() instanceof ValueInstantiationException refusal
-                    && !refusal.getType().isEnumType()) {
+            if (e.getCause() instanceof DatabindException failure && isRefusal(failure)) {
                 ReadReport report = codec.inspect(json);
                 if (report.namingMismatch() == null && !report.hasLoss()) {
                     requireNoUnknown(report.unknown(), type);
                     throw new IllegalArgumentException(
-                            "The constructor of %s has refused the stored message"
-                                    .formatted(refusal.getType().getRawClass().getSimpleName()),
-                            Objects.requireNonNullElse(refusal.getCause(), e));
+                            "A constructor or a setter has refused the stored message " + type,
+                            Objects.requireNonNullElse(failure.getCause(), e));
                 }
             }
             throw e;
         }
         requireNoUnknown(codec.unknownFields(message), type);
         return message.state();
+    }
+
+    /** Whether a constructor or a setter has thrown. A deserializer or the factory method of an enum throws for an unknown value instead. */
+    private static boolean isRefusal(DatabindException failure) {
+        if (failure instanceof ValueInstantiationException creation) {
+            return !creation.getType().isEnumType();
+        }
+        // Jackson wraps the exceptions of setters and of deserializers alike, so only the stack tells them apart
+        return Stream.ofNullable(failure.getCause())
+                .flatMap(cause -> Stream.of(cause.getStackTrace()))
+                .takeWhile(frame -> !frame.getMethodName().equals("deserialize"))
+                .anyMatch(frame -> frame.getClassName().equals(MethodProperty.class.getName()));
     }
 
     private static void requireNoUnknown(Collection<String> fields, String type) {

@@ -20,7 +20,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.util.Assert;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.type.TypeReference;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.json.JsonMapper;
 
 class MessageCodecTests {
@@ -200,7 +205,7 @@ class MessageCodecTests {
     void constructorThatThrowsIsNoSignOfAnotherVersion(String stored) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BOOKINGS.read("Booking", json(stored)))
-                .withMessageStartingWith("The constructor of Booking")
+                .withMessageEndingWith("has refused the stored message Booking")
                 .havingCause()
                 .withMessage("No nights");
     }
@@ -216,6 +221,38 @@ class MessageCodecTests {
             })
     void messageOfAnotherVersionWaitsEvenIfAConstructorThrows(String stored) {
         assertThatIllegalStateException().isThrownBy(() -> BOOKINGS.read("Booking", json(stored)));
+    }
+
+    static class RoomDeserializer extends ValueDeserializer<Room> {
+        @Override
+        public Room deserialize(JsonParser json, DeserializationContext context) {
+            return Room.of(json.getString());
+        }
+    }
+
+    static class Stay {
+        public void setNights(long nights) {
+            Assert.isTrue(nights >= 0, "No nights");
+            Assert.state(nights > 0, "No nights");
+        }
+
+        @JsonDeserialize(using = RoomDeserializer.class)
+        public void setRoom(Room room) {}
+    }
+
+    @Test
+    void setterThatThrowsCountsLikeAConstructor() {
+        MessageCodec stays = MessageCodec.of(JsonMapper.shared(), Stay.class);
+        for (String refused : List.of("{'nights':0}", "{'nights':-1}")) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> stays.read("Stay", json(refused)))
+                    .havingCause()
+                    .withMessage("No nights");
+        }
+        for (String foreign :
+                List.of("{'nights':0.5}", "{'nights':'x'}", "{'nights':0,'pets':1}", "{'room':'SUITE'}")) {
+            assertThatIllegalStateException().isThrownBy(() -> stays.read("Stay", json(foreign)));
+        }
     }
 
     @Test
