@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.dispatch.testing.FreePorts;
 import dev.dispatch.testing.Slow;
+import dev.dispatch.worker.Kind;
 import dev.dispatch.worker.Recurring;
+import dev.dispatch.worker.Schedule;
 import dev.dispatch.worker.Status;
 import dev.dispatch.worker.Turn;
+import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.WorkerGaveUpEvent;
 import dev.dispatch.worker.Workers;
 import java.sql.Connection;
@@ -82,6 +85,20 @@ class RecurringDeployTests {
         }
     }
 
+    @ImportAutoConfiguration({WorkersAutoConfiguration.class, DeclaredTypeConfiguration.class})
+    @Kind("others")
+    static class WithoutJobs implements Worker<String> {
+        @Override
+        public String turn(String state, Turn turn) {
+            return state;
+        }
+
+        @Override
+        public Schedule schedule(String state) {
+            return Schedule.once();
+        }
+    }
+
     record Added(Queue<String> runs) {
         @Recurring(every = "1d")
         void run(Turn turn) {
@@ -141,7 +158,14 @@ class RecurringDeployTests {
             await().untilTrue(old.getBean(Application.class).hasSwept);
         }
         Instant missed = Instant.now().plusSeconds(1);
-        await().until(() -> Instant.now().isAfter(missed));
+        JdbcTemplate sql = new JdbcTemplate(database);
+        String select = "SELECT * FROM dispatch_workers ORDER BY name";
+        var rows = sql.queryForList(select);
+        try (ConfigurableApplicationContext withoutJobs = start(WithoutJobs.class, 0)) {
+            assertThat(withoutJobs.getBeanNamesForType(Workers.class)).hasSize(1);
+            await().until(() -> Instant.now().isAfter(missed));
+        }
+        assertThat(sql.queryForList(select)).isNotEmpty().isEqualTo(rows);
 
         ConfigurableApplicationContext instance = start(0, "--sweep=0 0 0 29 2 *");
 
@@ -162,7 +186,11 @@ class RecurringDeployTests {
     }
 
     private ConfigurableApplicationContext start(int addedJobs, String... settings) {
-        ConfigurableApplicationContext instance = new SpringApplicationBuilder(Application.class)
+        return start(Application.class, addedJobs, settings);
+    }
+
+    private ConfigurableApplicationContext start(Class<?> application, int addedJobs, String... settings) {
+        ConfigurableApplicationContext instance = new SpringApplicationBuilder(application)
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
                 .initializers((GenericApplicationContext context) -> {
