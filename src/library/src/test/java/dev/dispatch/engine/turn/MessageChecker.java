@@ -37,6 +37,9 @@ final class MessageChecker {
     /** The calls whose callers have claimed their replies, which removes the dead letter of a failure. */
     private final Set<SimulatedMessage> claimed = new HashSet<>();
 
+    /** The messages for which an owner has found no worker. */
+    private final Set<SimulatedMessage> withoutWorker = new HashSet<>();
+
     MessageChecker(WorkerSimulation world) {
         this.world = world;
     }
@@ -67,10 +70,23 @@ final class MessageChecker {
     void ran(Object command, SimulatedReplica replica) {
         if (command instanceof MessageCommand.Send send) {
             sent.put(send.message().id(), world.senders.find(send.message()));
+            if (lacksWorker(replica, send)) {
+                withoutWorker.add(world.senders.find(send.message()));
+            }
         } else if (command instanceof MessageCommand.ClaimReply claim) {
             claimed.add(Objects.requireNonNull(sent.get(claim.message())));
         }
         checkBound(replica);
+    }
+
+    private static boolean lacksWorker(SimulatedReplica replica, MessageCommand.Send send) {
+        WorkerRoster roster = replica.roster();
+        return roster != null && roster.find(send.message().name()) == null;
+    }
+
+    /** Only for an absent worker may a sender depend on the keys in the store. */
+    boolean hasFoundNoWorker(SimulatedMessage message) {
+        return withoutWorker.contains(message);
     }
 
     /** Leaves out the receivers that may end, because a terminate in the outbox lets the rows before it exceed the limit. */
@@ -102,7 +118,7 @@ final class MessageChecker {
                 || backup.journal.handled().anyMatch(world.senders.find(send.message())::sharesKeyWith);
         world.require(
                 Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE,
-                isRepeat
+                (isRepeat && lacksWorker(backup, send))
                         || Objects.requireNonNull(backup.roster()).extras().mail().messages().stream()
                                 .anyMatch(
                                         each -> each.id().equals(send.message().id())),

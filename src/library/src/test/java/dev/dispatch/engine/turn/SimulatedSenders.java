@@ -149,7 +149,8 @@ final class SimulatedSenders {
             message.answer = Answer.REFUSED;
         } catch (WorkersUnavailableException e) {
             text = e.toString();
-            boolean isUnchecked = text.endsWith(UNCHECKED) && !world.hasRecovered;
+            boolean isUnchecked =
+                    text.endsWith(UNCHECKED) && !world.hasRecovered && world.messages.hasFoundNoWorker(message);
             message.answer = text.endsWith(Gate.REFUSED) || isUnchecked ? Answer.REFUSED : Answer.UNKNOWN;
             world.require(
                     Invariant.CALL_SUCCEEDS,
