@@ -6,9 +6,11 @@ import dev.dispatch.engine.cluster.protocol.FollowUpCommand.Batches;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
 import dev.dispatch.engine.cluster.protocol.WorkerCommand;
 import dev.dispatch.engine.model.FollowUp;
+import dev.dispatch.engine.model.NewWorker;
 import dev.dispatch.engine.model.OutboxRow;
 import dev.dispatch.engine.model.mailbox.KeyCheck;
 import dev.dispatch.engine.model.mailbox.Message;
+import dev.dispatch.engine.turn.EffectsCollector;
 import dev.dispatch.engine.turn.WorkerKind;
 import dev.dispatch.grid.registry.RosterAccess;
 import dev.dispatch.grid.roster.RosterId;
@@ -75,6 +77,9 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
             rosters.sum(Map.of(key, new MessageCommand.Settle(ids, checks, clock.millis())));
             return Progress.ADVANCED;
         }
+        if (batches != null && !batches.awaitingSuccessor().isEmpty()) {
+            return passOn(kind, batches.awaitingSuccessor());
+        }
         if (batches == null || batches.all().isEmpty()) {
             return Progress.DONE;
         }
@@ -94,6 +99,18 @@ public record FollowUpDelivery(Function<String, @Nullable Kind> kinds, InstantSo
             }
         }
         return progress;
+    }
+
+    private Progress passOn(Kind kind, List<Message> firstMessages) {
+        if (kind.definition().messages() == null) {
+            return Progress.DONE; // only an instance with the Receiver knows the initial state
+        }
+        for (Message first : firstMessages) {
+            KeyCheck key = first.key() == null ? KeyCheck.NONE : kind.keys().check(first, 0);
+            NewWorker successor = EffectsCollector.successor(kind.definition(), first.name(), clock.millis());
+            kind.rosters().change(first.name(), new MessageCommand.PassOn(first, key, successor, clock.millis()));
+        }
+        return Progress.ADVANCED;
     }
 
     private List<FollowUp> applySome(Iterator<Batch> batches) {

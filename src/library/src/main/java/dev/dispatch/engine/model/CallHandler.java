@@ -63,12 +63,13 @@ final class CallHandler {
         Map<String, NewWorker> byName = new LinkedHashMap<>();
         batch.forEach(worker -> byName.putIfAbsent(worker.name(), worker));
         deferWakeUp(now);
-        byName.keySet().forEach(messages::keepWorker);
-        return roster.enlistAbsent(
+        int enlisted = roster.enlistAbsent(
                 command,
                 byName.keySet(),
                 now,
                 (name, enlistedAt) -> lifecycle.enlist(Objects.requireNonNull(byName.get(name)), enlistedAt, now));
+        byName.keySet().forEach(messages::keepWorker);
+        return enlisted;
     }
 
     UpdateResult update(

@@ -109,7 +109,7 @@ public final class MailOperations {
         messages.remove(envelope);
         messages.reply(envelope.message(), 0, null, "An operator has discarded the message", now);
         if (envelope.status() == Envelope.Status.CREATING) {
-            messages.undoCreation(workers.find(name), now);
+            messages.undoCreation(name, now);
         }
         return true;
     }

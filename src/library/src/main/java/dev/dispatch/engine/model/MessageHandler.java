@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * The rules for the messages of a roster. A message waits in the mailbox of its worker, {@link DueTurns} hands it out like a turn, and {@link
  * #endAttempt} removes it. The new state, the removal, the idempotency key and the follow-ups are one change, which one transaction saves.
  *
- * <p>Only a living worker has a mailbox. A message that cannot be handled becomes a dead letter, so none is dropped silently.
+ * <p>A message that cannot be handled becomes a dead letter, so none is dropped silently.
  * A repeat for an absent worker is {@linkplain #dropRepeat dropped} before it can create a worker, or count as a dead letter.
+ * So the mailbox of a finished worker stays without a worker until the store has {@linkplain #passOn checked} its first key.
  */
 public final class MessageHandler {
     public static final String TERMINATED = "The worker was terminated";
@@ -78,6 +80,9 @@ public final class MessageHandler {
 
     /** The dead letters of ended workers that stay hidden, because the store may have their keys. They have callers, but no bodies. */
     private final Map<UUID, Message> unchecked = new LinkedHashMap<>();
+
+    /** The names that have a mailbox but no worker. {@link #refresh} derives them. */
+    private final Set<String> vacant = new LinkedHashSet<>();
 
     MessageHandler(
             Roster roster,
@@ -140,8 +145,9 @@ public final class MessageHandler {
     }
 
     Envelope append(Message message, @Nullable NewWorker initial, long now) {
+        boolean creates = initial != null && create(initial, now);
         Envelope.Status status =
-                initial != null && create(initial, now) ? Envelope.Status.CREATING : Envelope.Status.WAITING;
+                creates && mailboxes.first(message.name()) == null ? Envelope.Status.CREATING : Envelope.Status.WAITING;
         Envelope envelope = new Envelope(message, mailboxes.lastPosition() + 1, status, now);
         mailboxes.add(envelope);
         refresh(message.name());
@@ -156,7 +162,7 @@ public final class MessageHandler {
     /** A caller relies on this worker, so it stays even if the message that created it turns out to be a repeat. */
     void keepWorker(String name) {
         Envelope first = mailboxes.first(name);
-        if (first != null && first.status() == Envelope.Status.CREATING) {
+        if (first != null && first.status() == Envelope.Status.CREATING && workers.find(name) != NameIndex.ABSENT) {
             replaceFirst(first.with(Envelope.Status.WAITING));
         }
     }
@@ -270,18 +276,19 @@ public final class MessageHandler {
             lifecycle.receive(slot, entry, result, now);
         }
         if (undoesCreation) {
-            undoCreation(slot, now);
+            undoCreation(first.name(), now);
         }
         home.askForSave();
     }
 
     /** A repeat must not bring back a worker that has ended. If another message waits, that message decides. */
-    void undoCreation(int slot, long now) {
-        Envelope next = workers.firstMessage(slot);
-        if (next == null) {
-            lifecycle.terminate(slot, workers.entry(slot), now);
-        } else {
+    void undoCreation(String name, long now) {
+        int slot = workers.find(name);
+        Envelope next = mailboxes.first(name);
+        if (next != null) {
             replaceFirst(next.with(Envelope.Status.CREATING));
+        } else if (slot != NameIndex.ABSENT) {
+            lifecycle.terminate(slot, workers.entry(slot), now);
         }
     }
 
@@ -294,20 +301,54 @@ public final class MessageHandler {
             }
             effects.followUps().forEach(this::recordFollowUp);
         }
-        Envelope next = result.outcome() == TurnResult.Outcome.FINISHED ? mailboxes.first(result.name()) : null;
-        NewWorker successor = effects == null ? null : effects.successor();
+        if (result.outcome() == TurnResult.Outcome.FINISHED) {
+            passOn(result.name(), effects == null ? null : effects.successor(), null, now);
+        }
+    }
+
+    /** The first message of each mailbox that waits for {@link #passOn}, without its body. */
+    public Stream<Message> awaitingSuccessor() {
+        return vacant.stream()
+                .map(name -> Objects.requireNonNull(mailboxes.first(name))
+                        .withBody(new byte[0])
+                        .message());
+    }
+
+    /** Drops the first message of a finished worker if it is a repeat, and else gives the mailbox to the successor. Idempotent. */
+    public void passOn(Message checked, KeyCheck key, @Nullable NewWorker successor, long now) {
+        Envelope first = mailboxes.first(checked.name());
+        if (first != null && first.id().equals(checked.id()) && vacant.contains(first.name())) {
+            if (dropRepeat(first.message(), successor, key, now)) {
+                remove(first);
+            }
+            passOn(first.name(), successor, first.id(), now);
+        }
+    }
+
+    private void passOn(String name, @Nullable NewWorker successor, @Nullable UUID checked, long now) {
+        Envelope next = mailboxes.first(name);
         while (next != null && dropRepeat(next.message(), successor, KeyCheck.NONE, now)) {
             remove(next);
-            next = mailboxes.first(result.name());
+            next = mailboxes.first(name);
         }
         if (next == null) {
             return;
         }
-        if (successor != null && create(successor, now)) {
+        boolean needsCheck = needsStore(next) && !next.id().equals(checked);
+        if (successor != null && (needsCheck || create(successor, now))) {
             replaceFirst(next.with(Envelope.Status.CREATING));
         } else {
-            giveUpAll(result.name(), "The worker has finished", now);
+            giveUpAll(name, "The worker has finished", now);
         }
+    }
+
+    private boolean needsStore(Envelope envelope) {
+        return changes.hasStore() && envelope.message().key() != null;
+    }
+
+    /** A terminate also applies to a successor that does not exist yet. */
+    void terminateSuccessors(Predicate<String> names, long now) {
+        vacant.stream().filter(names).sorted().toList().forEach(name -> giveUpAll(name, TERMINATED, now));
     }
 
     private void recordKey(UsedKey key) {
@@ -344,6 +385,11 @@ public final class MessageHandler {
         if (slot != NameIndex.ABSENT) {
             workers.refresh(slot);
         }
+        if (slot == NameIndex.ABSENT && mailboxes.first(name) != null) {
+            vacant.add(name);
+        } else {
+            vacant.remove(name);
+        }
     }
 
     // Dead letters
@@ -368,13 +414,14 @@ public final class MessageHandler {
                 remove(first);
                 continue;
             }
-            if (changes.hasStore() && first.message().key() != null) {
+            if (needsStore(first)) {
                 unchecked.put(first.id(), first.withBody(new byte[0]).message());
                 home.askForExchange();
             }
             mailboxes.remove(first);
             addDeadLetter(first, reason, 0, now);
         }
+        refresh(name);
     }
 
     /** The messages that wait for {@link #settle}. */
@@ -427,7 +474,7 @@ public final class MessageHandler {
                         .filter(Objects::nonNull)
                         .toList();
         unreported.clear();
-        return home.takeNews(deadLetters, followUps.report(now) || !unchecked.isEmpty());
+        return home.takeNews(deadLetters, followUps.report(now) || !unchecked.isEmpty() || !vacant.isEmpty());
     }
 
     boolean isHidden(Envelope deadLetter) {
@@ -537,13 +584,13 @@ public final class MessageHandler {
     void finishLoad(long now) {
         for (String name : List.copyOf(mailboxes.names())) {
             int slot = workers.find(name);
-            if (slot == NameIndex.ABSENT) {
-                giveUpAll(name, "The store has no such worker", now);
-            } else {
+            if (slot != NameIndex.ABSENT) {
                 // A version in the future shows how far the clock was ahead that has scheduled a retry
                 long ahead = Math.max(0, workers.entry(slot).version() - now);
                 mailboxes.reschedule(
                         name, each -> each.dueAt() <= now ? each.dueAt() : Math.max(now, each.dueAt() - ahead));
+            } else if (Objects.requireNonNull(mailboxes.first(name)).status() != Envelope.Status.CREATING) {
+                giveUpAll(name, "The store has no such worker", now);
             }
             refresh(name);
         }

@@ -190,6 +190,14 @@ public final class WorkerRoster extends Roster {
     }
 
     @Override
+    public int terminate(UUID command, WorkerSelection selection, long now) {
+        if (selection.filter() == null && processedCommands().answerTo(command) == null) {
+            messages.terminateSuccessors(selection.selectsName(), now);
+        }
+        return super.terminate(command, selection, now);
+    }
+
+    @Override
     protected void terminateSlot(int slot, long now) {
         WorkerEntry entry = workers.entry(slot);
         statistics.recordWaitIfOverdue(slot, now);

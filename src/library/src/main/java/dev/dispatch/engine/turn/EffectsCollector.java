@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what a successful attempt commits besides its state. */
-final class EffectsCollector {
+public final class EffectsCollector {
     private EffectsCollector() {}
 
     /** Closes the requests. Returns null if the attempt has no effects. */
@@ -43,8 +43,8 @@ final class EffectsCollector {
         return followUps;
     }
 
-    /** A failure is no reason to repeat the turn, because usually no message waits for the successor. */
-    private static @Nullable NewWorker successor(WorkerKind<?> kind, String name, long now) {
+    /** Returns the worker that gets the messages of a finished one. A failure is no reason to repeat the turn, because usually no message waits for the successor. */
+    public static @Nullable NewWorker successor(WorkerKind<?> kind, String name, long now) {
         try {
             return kind.initialWorker(name, now);
         } catch (RuntimeException e) {

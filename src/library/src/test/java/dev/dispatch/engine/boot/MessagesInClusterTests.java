@@ -250,13 +250,15 @@ class MessagesInClusterTests {
             before.call(name, PAYMENT);
             before.send(name, new Append("block"));
             before.send(name, new Append("finish"));
+            before.send(name, PAYMENT);
         }
-        before.send("?Order", PAYMENT);
-        var call = CompletableFuture.supplyAsync(() -> before.call("?Order", PAYMENT), threads);
+        var calls = ORDERS.stream()
+                .map(name -> CompletableFuture.supplyAsync(() -> before.call(name, PAYMENT), threads))
+                .toList();
         var lost = CompletableFuture.supplyAsync(() -> before.call("?Order", new Append("late", "new key")), threads);
-        awaitRows("dispatch_messages", 7);
+        awaitRows("dispatch_messages", 9);
         unblocked.complete(true);
-        assertThat(call.join()).isEqualTo("paid blockfinish");
+        assertThat(calls).map(CompletableFuture::join).containsOnly("paid blockfinish");
         assertThatThrownBy(lost::join).hasMessageContaining("The worker has finished");
         awaitRows("dispatch_messages", 0);
         first.close();

@@ -63,7 +63,7 @@ class FollowUpDeliveryTests {
                 target.kind().newMessage("Ada", new Tick(), 0, null));
         var batch = new FollowUpCommand.Batch(List.of(new FollowUp(UUID.randomUUID(), "Bob", row)), false);
         when(source.query(any(), any()))
-                .thenReturn(Map.of(SOURCE.key(), new FollowUpCommand.Batches(List.of(batch), List.of())));
+                .thenReturn(Map.of(SOURCE.key(), new FollowUpCommand.Batches(List.of(batch), List.of(), List.of())));
     }
 
     private int countAfterAnHour() {

@@ -90,9 +90,9 @@ class MailboxTests {
         String text = Objects.requireNonNull(attempt.message()).message().type();
         OutboxRow row = new OutboxRow(0, new RosterId("others", 0), OutboxRow.Operation.RUN, now, "Bob", null);
         TurnEffects effects = new TurnEffects(
-                List.of(new FollowUp(UUID.randomUUID(), "Ada", row)), new UsedKey("Ada", text, now + 60_000), null);
+                List.of(new FollowUp(UUID.randomUUID(), "Ada", row)), new UsedKey("Ada", text, now + 60_000), ADA);
         byte[] state = (new String(entry.state(), UTF_8) + text).getBytes(UTF_8);
-        boolean isSuccess = outcome == Outcome.COMPLETED;
+        boolean isSuccess = outcome == Outcome.COMPLETED || outcome == Outcome.FINISHED;
         exchange(
                 0,
                 new TurnResult(
@@ -138,6 +138,75 @@ class MailboxTests {
 
     private Stream<String> deadLetters() {
         return roster.mailOperations().deadLetters().map(each -> each.message().type());
+    }
+
+    /** Returns the first of the messages that wait behind a finish. */
+    private Message finishBefore(String... texts) {
+        useStore();
+        send("finish");
+        Stream.of(texts).forEach(this::send);
+        end(begin(), Outcome.FINISHED);
+        roster = copy();
+        return awaitingSuccessor();
+    }
+
+    private Message awaitingSuccessor() {
+        return roster.messages().awaitingSuccessor().findFirst().orElseThrow();
+    }
+
+    @Test
+    void onlyAMessageThatIsNoRepeatCreatesASuccessor() {
+        Message repeat = finishBefore("repeat", "new");
+        roster.messages().passOn(repeat, KeyCheck.STORED, ADA, now);
+        roster.messages().passOn(repeat, KeyCheck.STORED, ADA, now);
+        assertThat(roster.find("Ada")).isNull();
+        assertThat(waiting()).containsExactly("new");
+
+        roster.messages().passOn(awaitingSuccessor(), KeyCheck.NONE, ADA, now);
+        handle();
+        assertThat(waiting()).isEmpty();
+    }
+
+    @Test
+    void messageStillAwaitsItsSuccessorAfterALoad() {
+        Message first = finishBefore("a");
+        List<Envelope> saved = checkpoint().mail().messages();
+        roster = WorkerRoster.stored(Mark.NONE, 8);
+        saved.forEach(roster.messages()::restore);
+        roster.finishLoad(true, now);
+
+        assertThat(awaitingSuccessor().id()).isEqualTo(first.id());
+    }
+
+    @Test
+    void terminatePreventsASuccessor() {
+        Message first = finishBefore("a");
+        roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
+        roster.messages().passOn(first, KeyCheck.NONE, ADA, now);
+        roster.messages().settle(first.id(), KeyCheck.NONE, now);
+
+        assertThat(roster.find("Ada")).isNull();
+        assertThat(deadLetters()).containsExactly("a");
+    }
+
+    @Test
+    void enlistedWorkerTakesOverTheMailboxOfAFinishedOne() {
+        finishBefore("repeat");
+        roster.enlist(UUID.randomUUID(), NewWorkers.of(List.of(ADA)), now);
+        assertThat(roster.messages().awaitingSuccessor()).isEmpty();
+        end(begin(), Outcome.DUPLICATE);
+
+        assertThat(roster.find("Ada")).isNotNull();
+    }
+
+    @Test
+    void laterRepeatDoesNotEndASuccessorThatHasHandledAMessage() {
+        finishBefore("a");
+        send("a");
+        handle();
+        end(begin(), Outcome.DUPLICATE);
+
+        assertThat(roster.find("Ada")).isNotNull();
     }
 
     @Test

@@ -46,9 +46,9 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
         }
     }
 
-    record Batches(List<Batch> all, List<Message> unchecked) {}
+    record Batches(List<Batch> all, List<Message> unchecked, List<Message> awaitingSuccessor) {}
 
-    /** Asks the source for one batch for each target, and for its first {@linkplain MessageHandler#unchecked unchecked} messages. */
+    /** Asks the source for one batch for each target, and for the first messages whose keys the store must check. */
     record Find() implements RosterQuery<Batches> {
 
         @Override
@@ -59,7 +59,8 @@ public interface FollowUpCommand extends WorkerCommand<Integer> {
                     queue.firstOfEachTarget(Batch.MAX_SIZE)
                             .map(first -> Batch.startOf(first, queue.endsTargetOf(first.get(0))))
                             .toList(),
-                    messages.unchecked().limit(Batch.MAX_SIZE).toList());
+                    messages.unchecked().limit(Batch.MAX_SIZE).toList(),
+                    messages.awaitingSuccessor().limit(Batch.MAX_SIZE).toList());
         }
     }
 

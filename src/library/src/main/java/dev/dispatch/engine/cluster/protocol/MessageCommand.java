@@ -121,6 +121,20 @@ public interface MessageCommand extends WorkerCommand<Integer> {
         }
     }
 
+    /** See {@link MessageHandler#passOn}. */
+    record PassOn(Message checked, KeyCheck key, @Nullable NewWorker successor, long now) implements MessageCommand {
+        @Override
+        public PassOn at(long ownerTime) {
+            return new PassOn(checked, key, successor, ownerTime);
+        }
+
+        @Override
+        public Integer run(WorkerRoster roster) {
+            roster.messages().passOn(checked, key, successor, now);
+            return 1;
+        }
+    }
+
     /** Answers 1 if {@link MessageHandler#claim} confirms the reply, else 0. */
     record ClaimReply(UUID command, String name, UUID message, long token, long now) implements MessageCommand {
 

@@ -90,6 +90,7 @@ public final class WorkerProtocol {
                 recordType("dispatch.refuse-send", MessageCommand.Refuse.class),
                 recordType("dispatch.key-check", KeyCheck.class),
                 recordType("dispatch.settle", MessageCommand.Settle.class),
+                recordType("dispatch.pass-on", MessageCommand.PassOn.class),
                 recordType("dispatch.claim-reply", MessageCommand.ClaimReply.class),
                 recordType("dispatch.find-reply", MessageCommand.FindReply.class),
                 recordType("dispatch.call-progress", MessageCommand.CallProgress.class),

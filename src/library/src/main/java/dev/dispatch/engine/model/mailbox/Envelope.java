@@ -18,7 +18,10 @@ public record Envelope(
     /** The names are stored. */
     public enum Status {
         WAITING,
-        /** Waits, and has created its worker. That worker takes no scheduled turn yet, because it is removed if the message is a repeat. */
+        /**
+         * Waits, and has created its worker, or will do so after the check of its key. That worker takes no scheduled turn yet, because it is
+         * removed if the message is a repeat.
+         */
         CREATING,
         /** Is a dead letter. */
         DEAD
