@@ -2,8 +2,10 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.protocol.Call;
 import dev.dispatch.engine.cluster.protocol.MessageCommand;
+import dev.dispatch.engine.model.MessageHandler;
 import dev.dispatch.engine.model.WorkerRoster;
 import dev.dispatch.engine.model.mailbox.Envelope;
+import dev.dispatch.engine.model.mailbox.Message;
 import dev.dispatch.engine.turn.MessageCensus.Place;
 import dev.dispatch.engine.turn.SimulatedMessage.Answer;
 import dev.dispatch.engine.turn.SimulatedMessage.Behavior;
@@ -114,14 +116,21 @@ final class MessageChecker {
 
     /** The sender relies on the confirmation of a backup, even if that backup has missed earlier changes. */
     void checkKept(MessageCommand.Send send, SimulatedReplica backup) {
+        Message message = send.message();
+        MessageHandler.Snapshot mail =
+                Objects.requireNonNull(backup.roster()).extras().mail();
+        // A merge keeps the keys of ended workers, but the journal forgets their steps
+        boolean hasMergedKey = world.guarantees.mayHaveMerged()
+                && mail.keys().stream()
+                        .anyMatch(used ->
+                                used.name().equals(message.name()) && used.key().equals(message.key()));
         boolean isRepeat = send.key().isStored()
-                || backup.journal.handled().anyMatch(world.senders.find(send.message())::sharesKeyWith);
+                || hasMergedKey
+                || backup.journal.handled().anyMatch(world.senders.find(message)::sharesKeyWith);
         world.require(
                 Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE,
                 (isRepeat && lacksWorker(backup, send))
-                        || Objects.requireNonNull(backup.roster()).extras().mail().messages().stream()
-                                .anyMatch(
-                                        each -> each.id().equals(send.message().id())),
+                        || mail.messages().stream().anyMatch(each -> each.id().equals(message.id())),
                 () -> world.senders.find(send.message()));
     }
 
