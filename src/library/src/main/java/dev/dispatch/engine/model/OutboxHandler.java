@@ -55,7 +55,10 @@ public final class OutboxHandler {
             log.addReceipt(row);
         }
         boolean holds = isApplied ? isFollowed : holdsWhileWaiting;
-        hold(row.name(), holds ? now + TIMEOUT_MILLIS : 0);
+        // A repeat sets no hold, because a save may delete the later rows before they can release the worker again
+        if (!wasApplied || !holds) {
+            hold(row.name(), holds ? now + TIMEOUT_MILLIS : 0);
+        }
         return isApplied;
     }
 

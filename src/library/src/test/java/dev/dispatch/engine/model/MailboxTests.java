@@ -179,6 +179,18 @@ class MailboxTests {
     }
 
     @Test
+    void repeatedRowOfTheOutboxDoesNotHoldAReleasedWorker() {
+        useStore();
+        send("a");
+        Mark from = roster.saveLog().storedMark();
+        for (long id : new long[] {1, 2, 1}) {
+            roster.applyOutboxRow(new OutboxReceipt("Ada", id, now), from, () -> true, id == 1, now);
+        }
+
+        assertThat(exchange(1)).hasSize(1);
+    }
+
+    @Test
     void terminatePreventsASuccessor() {
         Message first = finishBefore("a");
         roster.terminate(UUID.randomUUID(), WorkerSelection.named(List.of("Ada")), now);
