@@ -38,12 +38,11 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
     private static final Logger log = LoggerFactory.getLogger(Workers.class);
 
     /**
-     * Waits until all turns have ended, or their time is up. If they have ended, the instance answers calls until {@link #endCalls}.
+     * Waits until all turns have ended, or their time is up. The instance then answers calls until {@link #endCalls}.
      */
     void endTurns(Environment settings) {
-        if (awaitTurns(settings)) {
-            kinds.forEach(TurnLoopLifecycle::answerCallsOnly);
-        }
+        awaitTurns(settings);
+        kinds.forEach(TurnLoopLifecycle::answerCallsOnly);
     }
 
     /** Ends the messages that have begun since {@link #endTurns}. Spring has waited for their callers, so they get little time. */
@@ -54,7 +53,7 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
         }
     }
 
-    private boolean awaitTurns(Environment settings) {
+    private void awaitTurns(Environment settings) {
         kinds.forEach(TurnLoopLifecycle::beginStop);
         awaitHandover();
         kinds.forEach(TurnLoopLifecycle::endTurns);
@@ -62,7 +61,7 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
                 .orElse(DEFAULT_TIMEOUT);
         // With too few instances, rosters accept no results, so the turns would be repeated anyway
         if (handover.drainWhile(() -> await(this::haveTurnsEnded, timeout, gate::hasEnoughInstances))) {
-            return true;
+            return;
         }
         log.warn(
                 "Interrupting any turns that still run; {} gives them up to {} s",
@@ -71,9 +70,7 @@ record TurnShutdown(Collection<TurnLoopLifecycle<?>> kinds, Handover handover, G
         kinds.forEach(TurnLoopLifecycle::interruptTurns);
         if (!await(this::haveTurnsEnded, INTERRUPT_TIMEOUT, () -> true)) {
             log.warn("Some turns have not ended, or their results are not delivered; other instances repeat them");
-            return false;
         }
-        return true;
     }
 
     private void awaitHandover() {

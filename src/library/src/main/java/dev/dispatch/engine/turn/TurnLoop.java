@@ -379,7 +379,8 @@ final class TurnLoop<S> {
         events.execute(() -> {
             hasBean = true;
             isApplicationReady = false;
-            isStopping = false;
+            isStopping = hasDrainTimedOut; // an interrupted turn may still fail
+
             isDraining = false;
             haveTurnsEnded = false;
         });
