@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Slow starts of a copy of {@code bin/cluster} with a short limit. A center is a shell script, and the test answers at its port. */
 @Slow
@@ -116,6 +118,25 @@ class ClusterScriptTests {
         stop();
 
         assertThat(isRunning("build")).isFalse();
+        assertThat(CITIES).noneMatch(this::isRunning);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void trainingFollowsTheStartAndEndsWithTheScript(boolean bySignal) throws IOException {
+        write("bin/build", "#!/bin/sh\n[ \"$1\" = --no-training ] || CITY_NAME=training exec jdk/bin/java\n");
+        assertThat(outputOfStart()).containsSubsequence("all three are ready", "training in the background");
+        await().until(() -> isRunning("training"));
+        Process script = scripts.get(0);
+
+        if (bySignal) {
+            script.destroy();
+        } else {
+            stop();
+        }
+
+        await().until(() -> !script.isAlive());
+        assertThat(isRunning("training")).isFalse();
         assertThat(CITIES).noneMatch(this::isRunning);
     }
 
