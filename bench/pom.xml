@@ -78,13 +78,20 @@
     </dependencyManagement>
 
     <dependencies>
-        <!-- The plain jars from bin/build, because these modules are in no repository -->
+        <!-- The plain jars that bench/run builds, because these modules are in no repository -->
         <dependency>
             <groupId>dev.dispatch</groupId>
             <artifactId>dispatch-grid</artifactId>
             <version>${project.version}</version>
             <scope>system</scope>
             <systemPath>${maven.multiModuleProjectDirectory}/src/grid/target/dispatch-grid-${project.version}.jar</systemPath>
+        </dependency>
+        <dependency>
+            <groupId>dev.dispatch</groupId>
+            <artifactId>dispatch-core</artifactId>
+            <version>${project.version}</version>
+            <scope>system</scope>
+            <systemPath>${maven.multiModuleProjectDirectory}/src/library/target/dispatch-core-${project.version}.jar</systemPath>
         </dependency>
         <dependency>
             <groupId>dev.dispatch</groupId>

@@ -89,7 +89,7 @@ public record PeerSystem(String name, String classPath, String mainClass, List<S
     /** Without this build of Dispatch, whose scripts and settings another build would pick up. */
     private static String ownClassPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(entry -> !entry.matches(".*/dispatch(-core-[^/]*)?\\.jar"))
+                .filter(entry -> !entry.matches(".*/dispatch(-grid-[^/]*)?\\.jar"))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
