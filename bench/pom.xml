@@ -275,6 +275,23 @@
                         </path>
                     </annotationProcessorPaths>
                 </configuration>
+                <executions>
+                    <execution>
+                        <id>default-compile</id>
+                        <configuration>
+                            <!-- Controls processes and networks as the tests do. By source, because bench/run compiles no tests -->
+                            <compileSourceRoots>
+                                <root>${project.basedir}/src/main/java</root>
+                                <root>${maven.multiModuleProjectDirectory}/src/grid/src/test/java</root>
+                            </compileSourceRoots>
+                            <includes>
+                                <include>dev/dispatch/bench/**/*.java</include>
+                                <include>dev/dispatch/testing/Network.java</include>
+                                <include>dev/dispatch/testing/Signals.java</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
             </plugin>
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>

@@ -2,9 +2,10 @@ package dev.dispatch.bench;
 
 import dev.dispatch.bench.cluster.BenchException;
 import dev.dispatch.bench.faults.Fault;
-import dev.dispatch.bench.faults.FaultNetwork;
 import dev.dispatch.bench.faults.FaultRun;
 import dev.dispatch.bench.faults.FaultyCenters;
+import dev.dispatch.testing.Network;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class FaultScenario extends Scenario {
     private static final int CLUSTERS = 3;
+    private static final int FIRST_SUBNET = 77;
     private static final int SHOWN = 5;
 
     FaultScenario() {
@@ -61,14 +63,15 @@ final class FaultScenario extends Scenario {
             int number = cluster;
             Random own = new Random(random.nextLong());
             Runnable task = () -> {
-                try (FaultNetwork network = FaultNetwork.create(number, FaultyCenters.USUAL + 1)) {
+                try (Network network = new Network(FIRST_SUBNET + number)) {
+                    network.connectThisProcess();
                     while (!immortal.isEmpty()) {
-                        runUntilFailure(context, network, true, immortal, own, runs);
+                        runUntilFailure(context, number, network, true, immortal, own, runs);
                     }
                     while (!mortal.isEmpty()) {
-                        runUntilFailure(context, network, false, mortal, own, runs);
+                        runUntilFailure(context, number, network, false, mortal, own, runs);
                     }
-                } catch (RuntimeException e) { // the other clusters go on, and their results are kept
+                } catch (IOException | RuntimeException e) { // the other clusters go on, and their results are kept
                     failures.add(Row.failed(Row.labels("fault", "cluster " + number), String.valueOf(e)));
                 }
             };
@@ -92,12 +95,14 @@ final class FaultScenario extends Scenario {
     /** Makes scheduled faults of one cluster until none is left, or until the cluster does not recover from one. */
     private static void runUntilFailure(
             BenchContext context,
-            FaultNetwork network,
+            int cluster,
+            Network network,
             boolean immortal,
             Queue<Fault> schedule,
             Random random,
-            Map<Fault, Queue<Measurements>> runs) {
-        Path logs = context.logs().resolve(network.toString());
+            Map<Fault, Queue<Measurements>> runs)
+            throws IOException {
+        Path logs = context.logs().resolve("cluster-" + cluster);
         try (FaultyCenters centers = FaultyCenters.start(
                 context.project(), logs, context.http(), network, context.centerOptions(), immortal)) {
             FaultRun run = new FaultRun(centers, immortal, random);
@@ -106,7 +111,7 @@ final class FaultScenario extends Scenario {
                         "time",
                         Instant.now().truncatedTo(ChronoUnit.SECONDS),
                         "cluster",
-                        network,
+                        cluster,
                         "fault",
                         fault,
                         "heroes",

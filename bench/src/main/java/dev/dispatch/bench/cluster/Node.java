@@ -163,24 +163,6 @@ public final class Node implements AutoCloseable {
         process.destroyForcibly();
     }
 
-    /** Sends a signal, such as STOP. */
-    public void signal(String signal) {
-        try {
-            int status = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
-                    .inheritIO()
-                    .start()
-                    .waitFor();
-            if (status != 0) {
-                throw new BenchException("cannot send %s to %s: kill ended with %d".formatted(signal, name, status));
-            }
-        } catch (IOException e) {
-            throw new BenchException("cannot send %s to %s".formatted(signal, name), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
-        }
-    }
-
     /** Kills the process and its descendants, and waits until they have ended. */
     @Override
     public void close() {

@@ -1,6 +1,7 @@
 package dev.dispatch.bench.faults;
 
 import dev.dispatch.bench.cluster.Wait;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -20,7 +21,7 @@ public enum Fault {
     },
     KILL_TWO("kill two, the second once backups are safe") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
             centers.kill(any(centers, random));
             centers.awaitBackups();
             return KILL_ONE.inflict(centers, random);
@@ -92,7 +93,7 @@ public enum Fault {
     },
     CUT_ONE_OFF("cut one off for 1-15 s") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
             cutOff(centers, any(centers, random));
             sleep(random, 1_000, 15_000);
             return heal(centers);
@@ -100,19 +101,21 @@ public enum Fault {
     },
     CUT_ALL("cut all links for 6-15 s") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
-            centers.byAge().forEach(host -> cutOff(centers, host));
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
+            for (int host : centers.byAge()) {
+                cutOff(centers, host);
+            }
             sleep(random, 6_000, 15_000);
             return heal(centers);
         }
     },
     CUT_ONE_WAY("one is not heard by the others for 2-15 s, or hears none of them") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
             int victim = any(centers, random);
             boolean deaf = random.nextBoolean();
             for (int other : others(centers, victim)) {
-                centers.network().cutOneWay(deaf ? other : victim, deaf ? victim : other);
+                centers.cutOneWay(deaf ? other : victim, deaf ? victim : other);
             }
             sleep(random, 2_000, 15_000);
             return heal(centers);
@@ -120,42 +123,42 @@ public enum Fault {
     },
     CUT_YOUNGER("no traffic between the two younger ones for 10-30 s") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
             List<Integer> hosts = centers.byAge();
-            centers.network().cut(hosts.get(1), hosts.get(2));
+            centers.cut(hosts.get(1), hosts.get(2));
             sleep(random, 10_000, 30_000);
             return heal(centers);
         }
     },
     CUT_YOUNGER_ONE_WAY("one of the two younger ones does not hear the other for 10-30 s") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
             List<Integer> hosts = centers.byAge();
             int hears = 1 + random.nextInt(2);
-            centers.network().cutOneWay(hosts.get(hears), hosts.get(3 - hears));
+            centers.cutOneWay(hosts.get(hears), hosts.get(3 - hears));
             sleep(random, 10_000, 30_000);
             return heal(centers);
         }
     },
     HALF_HEALED("cut one off for 6-12 s, then it reaches only one of two for 5-30 s") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
             int victim = any(centers, random);
             cutOff(centers, victim);
             sleep(random, 6_000, 12_000);
-            centers.network().heal(victim, others(centers, victim).get(random.nextInt(2)));
+            centers.heal(victim, others(centers, victim).get(random.nextInt(2)));
             sleep(random, 5_000, 30_000);
             return heal(centers);
         }
     },
     FLAP("cut one off and reconnect it six times, for 0.2-4 s each") {
         @Override
-        long inflict(FaultyCenters centers, RandomGenerator random) {
+        long inflict(FaultyCenters centers, RandomGenerator random) throws IOException {
             int victim = any(centers, random);
             for (int time = 0; time < 6; time++) {
                 cutOff(centers, victim);
                 sleep(random, 200, 4_000);
-                centers.network().heal();
+                centers.heal();
                 sleep(random, 200, 4_000);
             }
             return heal(centers);
@@ -174,7 +177,7 @@ public enum Fault {
      * @return when the centers could begin to recover, a time of {@link System#nanoTime()}: when centers were killed, told to stop or started, or
      *     when they were resumed or reconnected
      */
-    abstract long inflict(FaultyCenters centers, RandomGenerator random);
+    abstract long inflict(FaultyCenters centers, RandomGenerator random) throws IOException;
 
     private static int any(FaultyCenters centers, RandomGenerator random) {
         List<Integer> hosts = centers.byAge();
@@ -185,12 +188,14 @@ public enum Fault {
         return centers.byAge().stream().filter(other -> other != host).toList();
     }
 
-    private static void cutOff(FaultyCenters centers, int host) {
-        others(centers, host).forEach(other -> centers.network().cut(host, other));
+    private static void cutOff(FaultyCenters centers, int host) throws IOException {
+        for (int other : others(centers, host)) {
+            centers.cut(host, other);
+        }
     }
 
-    private static long heal(FaultyCenters centers) {
-        centers.network().heal();
+    private static long heal(FaultyCenters centers) throws IOException {
+        centers.heal();
         return System.nanoTime();
     }
 

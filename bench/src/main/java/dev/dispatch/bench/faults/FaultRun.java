@@ -2,6 +2,7 @@ package dev.dispatch.bench.faults;
 
 import dev.dispatch.bench.cluster.Wait;
 import dev.dispatch.center.superhero.TurnRules;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ public final class FaultRun {
     }
 
     /** Makes one fault and checks what it did. Blocks for some ten to sixty seconds. */
-    public Outcome run(Fault fault, RandomGenerator random) {
+    public Outcome run(Fault fault, RandomGenerator random) throws IOException {
         clients.forEach(HeroClient::start);
         Wait.sleep(Duration.ofSeconds(2));
         double heal;

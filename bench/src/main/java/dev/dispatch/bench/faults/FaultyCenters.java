@@ -7,6 +7,10 @@ import dev.dispatch.bench.cluster.JvmOptions;
 import dev.dispatch.bench.cluster.Node;
 import dev.dispatch.bench.cluster.SystemUnderTest;
 import dev.dispatch.bench.cluster.Wait;
+import dev.dispatch.testing.Network;
+import dev.dispatch.testing.Network.Host;
+import dev.dispatch.testing.Signals;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
@@ -21,10 +25,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Three centers on hosts of a {@link FaultNetwork}, and a fourth host for one that joins. {@code close()} kills them. Only the static
- * methods may be called by several threads.
+ * Three centers on hosts of a {@link Network}, and a fourth host for one that joins. {@code close()} kills them. Only the
+ * routes may be called by several threads.
  */
 public final class FaultyCenters implements AutoCloseable {
     /** The centers between two faults. */
@@ -53,16 +58,19 @@ public final class FaultyCenters implements AutoCloseable {
     private final Path project;
     private final Path logs;
     private final Http http;
-    private final FaultNetwork network;
+    private final Network network;
+    private final List<Host> hosts;
     private final Map<String, String> settings;
     private final SortedMap<Integer, Node> running = new TreeMap<>();
     private final List<Integer> byAge = new ArrayList<>();
 
-    private FaultyCenters(Path project, Path logs, Http http, FaultNetwork network, Map<String, String> settings) {
+    private FaultyCenters(
+            Path project, Path logs, Http http, Network network, List<Host> hosts, Map<String, String> settings) {
         this.project = project;
         this.logs = logs;
         this.http = http;
         this.network = network;
+        this.hosts = hosts;
         this.settings = settings;
     }
 
@@ -72,7 +80,12 @@ public final class FaultyCenters implements AutoCloseable {
      * @param immortal whether heroes never fall
      */
     public static FaultyCenters start(
-            Path project, Path logs, Http http, FaultNetwork network, JvmOptions jvmOptions, boolean immortal) {
+            Path project, Path logs, Http http, Network network, JvmOptions jvmOptions, boolean immortal)
+            throws IOException {
+        List<Host> hosts = new ArrayList<>();
+        for (int host = 0; host <= EXTRA; host++) {
+            hosts.add(network.add());
+        }
         Map<String, String> settings = new HashMap<>();
         settings.put("DISPATCH_CLUSTER_NAME", "faults");
         settings.put("DISPATCH_PASSWORD", PASSWORD);
@@ -81,15 +94,11 @@ public final class FaultyCenters implements AutoCloseable {
         settings.put("DISPATCH_HERO_TURN_INTERVAL", TURN_INTERVAL.toMillis() + "ms");
         settings.put(
                 "DISPATCH_CLUSTER_MEMBERS",
-                String.join(
-                        ",",
-                        IntStream.range(0, network.hosts())
-                                .mapToObj(network::address)
-                                .toList()));
+                String.join(",", hosts.stream().map(Host::address).toList()));
         if (immortal) {
             settings.put("DISPATCH_HERO_MAX_WOUND", "0");
         }
-        FaultyCenters centers = new FaultyCenters(project, logs, http, network, settings);
+        FaultyCenters centers = new FaultyCenters(project, logs, http, network, hosts, settings);
         try {
             IntStream.range(0, USUAL).forEach(centers::start);
             centers.awaitWhole();
@@ -100,15 +109,28 @@ public final class FaultyCenters implements AutoCloseable {
         }
     }
 
-    FaultNetwork network() {
-        return network;
+    /** Drops all packets of one host to another one. */
+    void cutOneWay(int from, int to) throws IOException {
+        network.dropFrom(List.of(hosts.get(from)), hosts.get(to));
+    }
+
+    void cut(int one, int other) throws IOException {
+        network.cut(List.of(hosts.get(one)), List.of(hosts.get(other)));
+    }
+
+    void heal(int one, int other) throws IOException {
+        network.heal(hosts.get(one), hosts.get(other));
+    }
+
+    void heal() throws IOException {
+        network.heal();
     }
 
     /** The route to a host, whether a center runs there or not. Thread-safe. */
     HeroClient.Route route(int host) {
         return (path, request) -> {
             try {
-                return http.exchange(request.apply(change(network, host, path)).build());
+                return http.exchange(request.apply(change(host, path)).build());
             } catch (BenchException e) {
                 return null; // no center runs there, or it did not answer
             }
@@ -130,15 +152,13 @@ public final class FaultyCenters implements AutoCloseable {
     }
 
     /** The URI of a path at a host, whether a center runs there or not. */
-    static URI uri(FaultNetwork network, int host, String path) {
-        return URI.create("http://%s:%d%s".formatted(network.address(host), PORT, path));
+    private URI uri(int host, String path) {
+        return URI.create("http://%s:%d%s".formatted(hosts.get(host).address(), PORT, path));
     }
 
     /** A request that may change something at a host. */
-    private static HttpRequest.Builder change(FaultNetwork network, int host, String path) {
-        return HttpRequest.newBuilder(uri(network, host, path))
-                .timeout(CHANGE_TIMEOUT)
-                .header("Authorization", AUTHORIZATION);
+    private HttpRequest.Builder change(int host, String path) {
+        return HttpRequest.newBuilder(uri(host, path)).timeout(CHANGE_TIMEOUT).header("Authorization", AUTHORIZATION);
     }
 
     /** Starts a center, and waits until it is ready. */
@@ -155,12 +175,14 @@ public final class FaultyCenters implements AutoCloseable {
         Map<String, String> all = new HashMap<>(settings);
         all.put("CITY_NAME", city(host));
         all.put("PORT", Integer.toString(PORT));
-        all.put("DISPATCH_BIND_ADDRESS", network.address(host));
-        String[] command =
-                network.on(host, project.resolve("bin/center").toString()).toArray(String[]::new);
+        all.put("DISPATCH_BIND_ADDRESS", hosts.get(host).address());
+        String[] command = Stream.concat(
+                        hosts.get(host).launcher().stream(),
+                        Stream.of(project.resolve("bin/center").toString()))
+                .toArray(String[]::new);
         Node node = Node.start(
                 city(host),
-                network.address(host),
+                hosts.get(host).address(),
                 PORT,
                 SystemUnderTest.process(all, command),
                 logs.resolve(city(host) + ".log"));
@@ -184,11 +206,13 @@ public final class FaultyCenters implements AutoCloseable {
     }
 
     void freeze(int host) {
-        node(host).signal("STOP");
+        node(host).requireAlive();
+        Signals.send("STOP", node(host).pid());
     }
 
     void thaw(int host) {
-        node(host).signal("CONT");
+        node(host).requireAlive();
+        Signals.send("CONT", node(host).pid());
     }
 
     private Node node(int host) {
@@ -232,13 +256,12 @@ public final class FaultyCenters implements AutoCloseable {
         running.values().forEach(Node::requireAlive);
         try {
             for (int host : running.keySet()) {
-                int centers = http.json(uri(network, host, "/api/centers")).size();
+                int centers = http.json(uri(host, "/api/centers")).size();
                 if (centers != running.size()) {
                     return "%s shows %d centers".formatted(city(host), centers);
                 }
                 // refused while the center merges its heroes into the cluster, after a split
-                HttpRequest change =
-                        change(network, host, "/api/heroes/Nobody").DELETE().build();
+                HttpRequest change = change(host, "/api/heroes/Nobody").DELETE().build();
                 int status = http.exchange(change).statusCode();
                 if (status != 404) {
                     return "%s answers a change with %d".formatted(city(host), status);
@@ -262,12 +285,12 @@ public final class FaultyCenters implements AutoCloseable {
 
     /** One hero, read at one center. */
     Optional<HeroReading> find(int host, String name) {
-        URI uri = uri(network, host, "/api/heroes/" + name.replace(" ", "%20"));
+        URI uri = uri(host, "/api/heroes/" + name.replace(" ", "%20"));
         return http.find(uri).map(HeroReading::of);
     }
 
     /** Starts again what a fault has ended, ends what it has added, and waits until all is whole. */
-    public void restore() {
+    public void restore() throws IOException {
         network.heal();
         if (isRunning(EXTRA)) {
             shutDown(List.of(EXTRA));

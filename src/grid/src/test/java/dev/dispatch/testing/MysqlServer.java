@@ -126,7 +126,7 @@ public final class MysqlServer implements DatabaseServer {
     @Override
     public void start() {
         if (process.isAlive()) {
-            signal("CONT");
+            Signals.send("CONT", process.pid());
             return;
         }
         List<String> options = new ArrayList<>(List.of(
@@ -162,13 +162,7 @@ public final class MysqlServer implements DatabaseServer {
 
     /** Its connections stay open, and nothing answers. */
     public void freeze() {
-        signal("STOP");
-    }
-
-    private void signal(String signal) {
-        Process kill = ThrowingSupplier.of(new ProcessBuilder("kill", "-" + signal, "" + process.pid())::start)
-                .get();
-        assertThat(kill.onExit().join().exitValue()).isZero();
+        Signals.send("STOP", process.pid());
     }
 
     private boolean isMysql() {

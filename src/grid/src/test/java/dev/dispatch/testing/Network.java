@@ -15,6 +15,8 @@ import java.util.stream.Collectors;
 /**
  * Hosts on one bridge. The bridge and each host have a network namespace of their own, so nothing of the machine changes, and no packet
  * leaves it. Needs root, {@code ip} and {@code iptables}. Not thread-safe.
+ *
+ * <p>The benchmark compiles this class too, so it may use only the JDK.
  */
 public final class Network implements AutoCloseable {
     public static final int MEMBER_PORT = 5701;
@@ -22,16 +24,23 @@ public final class Network implements AutoCloseable {
     private final List<Process> namespaces = new ArrayList<>();
     private final Set<Host> filtering = new HashSet<>();
     private final Process bridge = namespace();
+    private final int subnet;
     private int hosts;
 
     public Network() throws IOException {
+        this(0);
+    }
+
+    /** Creates a network whose addresses begin with {@code 10.subnet}. */
+    public Network(int subnet) throws IOException {
+        this.subnet = subnet;
         run(bridge, "ip link add name bridge0 up type bridge");
     }
 
     /** A machine with one address. It exists as long as its namespace. */
-    public record Host(int number, Process namespace) {
+    public record Host(int subnet, int number, Process namespace) {
         public String address() {
-            return "10.0.%d.%d".formatted(number / 256, number % 256);
+            return "10.%d.%d.%d".formatted(subnet, number / 256, number % 256);
         }
 
         /** The words that run a command on this host. */
@@ -49,6 +58,18 @@ public final class Network implements AutoCloseable {
         }
     }
 
+    /**
+     * Lets this process reach all hosts, whatever is cut between them. This adds an interface and a route until {@link #close}, so the
+     * process should run in a network namespace of its own.
+     */
+    public void connectThisProcess() throws IOException {
+        run(bridge, """
+                ip link add name client up master bridge0 type veth peer name dispatch%1$d netns %2$d
+                nsenter --target %2$d --net ip address add 10.%1$d.255.254/16 dev dispatch%1$d
+                nsenter --target %2$d --net ip link set dispatch%1$d up
+                """.formatted(subnet, ProcessHandle.current().pid()));
+    }
+
     /** Adds a host with an address that no host has had. */
     public Host add() throws IOException {
         Host host = unplugged(++hosts);
@@ -62,7 +83,7 @@ public final class Network implements AutoCloseable {
     }
 
     private Host unplugged(int number) throws IOException {
-        Host host = new Host(number, namespace());
+        Host host = new Host(subnet, number, namespace());
         run(
                 bridge,
                 "ip link add name %s up type veth peer name eth0 netns %d"
@@ -107,6 +128,12 @@ public final class Network implements AutoCloseable {
     private void drop(Host host, String packets) throws IOException {
         filtering.add(host);
         run(host.namespace(), "iptables --wait --append INPUT %s --jump DROP".formatted(packets));
+    }
+
+    /** Removes one {@link #cut} between two hosts. */
+    public void heal(Host one, Host other) throws IOException {
+        one.run("iptables --wait --delete INPUT --jump DROP --source " + other.address());
+        other.run("iptables --wait --delete INPUT --jump DROP --source " + one.address());
     }
 
     /** Removes all cuts and firewalls. */

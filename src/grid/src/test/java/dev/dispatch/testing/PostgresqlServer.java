@@ -253,14 +253,16 @@ public final class PostgresqlServer implements DatabaseServer {
     /** Sends a signal to all its processes. */
     public void signal(String signal) {
         ProcessHandle server = ProcessHandle.of(pid()).orElseThrow();
-        List<String> kill = new ArrayList<>(List.of("kill", "-" + signal));
-        Stream.concat(Stream.of(server), server.descendants()).forEach(process -> kill.add("" + process.pid()));
-        run(kill);
+        Signals.send(
+                signal,
+                Stream.concat(Stream.of(server), server.descendants())
+                        .mapToLong(ProcessHandle::pid)
+                        .toArray());
     }
 
     /** Ends it as a failure of its machine would. Its other processes end with the first one. */
     public void kill() throws IOException {
-        run(List.of("kill", "-KILL", "" + pid()));
+        Signals.send("KILL", pid());
         // a process that is not waited for seems to be running
         Files.delete(data.resolve("postmaster.pid"));
         Files.delete(folder.resolve(".s.PGSQL.%d.lock".formatted(port)));

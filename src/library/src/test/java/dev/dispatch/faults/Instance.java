@@ -3,6 +3,7 @@ package dev.dispatch.faults;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.dispatch.testing.Network.Host;
+import dev.dispatch.testing.Signals;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -181,22 +182,21 @@ final class Instance {
         process.children().forEach(ProcessHandle::destroy);
     }
 
-    void freeze() throws IOException {
+    void freeze() {
         signal("STOP");
     }
 
-    void thaw() throws IOException {
+    void thaw() {
         signal("CONT");
     }
 
     /** Has the JVM print its threads to its log. Does not wait. */
-    void dumpThreads() throws IOException {
+    void dumpThreads() {
         signal("QUIT");
     }
 
-    private void signal(String name) throws IOException {
-        host.run("kill -%s %d"
-                .formatted(name, process.children().findAny().orElseThrow().pid()));
+    private void signal(String name) {
+        Signals.send(name, process.children().findAny().orElseThrow().pid());
     }
 
     void awaitExit() {

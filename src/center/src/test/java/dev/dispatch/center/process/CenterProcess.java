@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.dispatch.testing.Signals;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
@@ -133,7 +134,7 @@ final class CenterProcess {
 
     /** SIGSTOP: sockets stay open, but nothing answers. */
     void freeze() {
-        run("kill", "-STOP", "" + process.pid());
+        Signals.send("STOP", process.pid());
     }
 
     /** SIGTERM. */
