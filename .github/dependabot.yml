@@ -23,7 +23,7 @@ updates:
           - "com.diffplug.spotless:*"
           - "com.palantir.javaformat:*"
           - "com.uber.nullaway:*"
-      bench: { patterns: ["org.apache.pekko:*", "org.jobrunr:*", "tools.jackson*", "com.fasterxml.jackson*"] }
+      bench: { patterns: ["org.apache.pekko:*", "tools.jackson*", "com.fasterxml.jackson*"] }
     ignore:
       # Later releases do not run on JDK 17
       - dependency-name: com.google.errorprone:*

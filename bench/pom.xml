@@ -9,7 +9,7 @@
     <artifactId>dispatch-bench</artifactId>
     <version>0.1.0-SNAPSHOT</version>
     <name>Dispatch benchmark</name>
-    <description>Compares Dispatch with db-scheduler, JobRunr, DBOS, Restate, Apache Pekko and the scheduled executor of Hazelcast</description>
+    <description>Compares Dispatch with db-scheduler, DBOS, Restate, Apache Pekko and the scheduled executor of Hazelcast</description>
     <licenses>
         <license>
             <name>Apache-2.0</name>
@@ -42,7 +42,6 @@
         <jackson.version>3.2.4</jackson.version>
         <!-- Jackson 3 uses the annotations of Jackson 2; Pekko depends on an older version -->
         <jackson-annotations.version>2.22</jackson-annotations.version>
-        <jobrunr.version>9.0.1</jobrunr.version>
         <pekko.version>1.7.0</pekko.version>
         <picocli.version>4.7.7</picocli.version>
         <restate.version>2.4.0</restate.version>
@@ -116,11 +115,6 @@
             <version>${hazelcast.version}</version>
         </dependency>
         <!-- The peers of workers -->
-        <dependency>
-            <groupId>org.jobrunr</groupId>
-            <artifactId>jobrunr</artifactId>
-            <version>${jobrunr.version}</version>
-        </dependency>
         <dependency>
             <groupId>com.github.kagkarlsson</groupId>
             <artifactId>db-scheduler</artifactId>

@@ -26,7 +26,7 @@ final class BenchOptions {
             arity = "0..*",
             paramLabel = "SCENARIO",
             description =
-                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, faults, waiting, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
+                    "Scenarios to run: start, idle, steady, create, failover, store, read or live; default: all of these. Or workers, faults, restart or rolling; one row of rolling is rolling-upgrade, rolling-restart or rolling-drain.")
     private List<String> names = new ArrayList<>();
 
     @Option(
@@ -43,7 +43,7 @@ final class BenchOptions {
             paramLabel = "PEER",
             description =
                     "Systems to measure; default: all. In steady, beside dispatch: pekko, scheduler. In workers: dispatch (defaults: durable calls),"
-                            + " memory (acknowledge=memory), await-store, stored (await-store and acknowledge=stored), tls, db-scheduler, jobrunr, dbos,"
+                            + " await-store, stored (await-store and acknowledge=stored), db-scheduler, dbos,"
                             + " restate (needs restate-server on the PATH). In workers, the systems run in the given order."
                             + " If the speed of the machine drifts, alternate them: dispatch,dbos,dispatch,dbos.")
     private List<String> peers = new ArrayList<>();

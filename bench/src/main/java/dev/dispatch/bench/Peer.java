@@ -5,14 +5,11 @@ import java.util.Locale;
 /** A system of {@code bench/run workers}: Dispatch with certain settings, or another product. */
 enum Peer {
     DISPATCH("stores each call while the store answers; may repeat recent turns", ""),
-    MEMORY("may lose the calls of the last second; may repeat recent turns", "-Ddispatch.store.acknowledge=memory"),
     AWAIT_STORE(
             "stores each call while the store answers; may repeat one turn",
             "-Ddispatch.workers.devices.await-store=true"),
     STORED(Peer.DURABLE, AWAIT_STORE.jvmOptions + " -Ddispatch.store.acknowledge=stored"),
-    TLS(DISPATCH.guarantee, "-Ddispatch.cluster.tls=true -Ddispatch.password=only-for-the-benchmark"),
     DB_SCHEDULER(Peer.DURABLE, ""),
-    JOBRUNR(Peer.DURABLE, ""),
     DBOS(Peer.DURABLE + "; no failover", ""),
     RESTATE(Peer.DURABLE, "");
 
@@ -32,8 +29,8 @@ enum Peer {
 
     boolean isDispatch() {
         return switch (this) {
-            case DISPATCH, MEMORY, AWAIT_STORE, STORED, TLS -> true;
-            case DB_SCHEDULER, JOBRUNR, DBOS, RESTATE -> false;
+            case DISPATCH, AWAIT_STORE, STORED -> true;
+            case DB_SCHEDULER, DBOS, RESTATE -> false;
         };
     }
 

@@ -25,7 +25,6 @@ final class Scenarios {
     /** Those that run only if they are named. */
     private static final List<Scenario> SPECIAL = List.of(
             new FaultScenario(),
-            new WaitingScenario(),
             new RestartScenario(),
             new RollingScenario("rolling", Change.values()),
             new RollingScenario("rolling-upgrade", Change.UPGRADE),

@@ -1,6 +1,5 @@
 package dev.dispatch.bench;
 
-import static dev.dispatch.bench.workers.Workload.Pace.ALWAYS_DUE;
 import static dev.dispatch.bench.workers.Workload.Pace.ASLEEP;
 import static dev.dispatch.bench.workers.Workload.Pace.EVERY;
 import static dev.dispatch.bench.workers.Workload.Pace.ONCE;
@@ -28,7 +27,7 @@ record Shape(
     private static final String MESSAGES = TURNS + " calls callP50 callP99 failed";
     private static final String HANDOVER = "turns latest stop join";
     private static final String DURABLE_PEERS = "dispatch await-store stored db-scheduler";
-    private static final String ONE_TIME_PEERS = "dispatch memory await-store stored db-scheduler jobrunr dbos";
+    private static final String ONE_TIME_PEERS = "dispatch await-store stored db-scheduler dbos";
 
     static final List<Shape> ALL = List.of(
             withStore(
@@ -38,42 +37,29 @@ record Shape(
                     TURNS,
                     new Workload(1_000, OWN_PAUSE)),
             withStore(
-                    "overload",
-                    "The same with 5,000 turns a second.",
-                    DURABLE_PEERS + " restate",
-                    TURNS,
-                    new Workload(20_000, OWN_PAUSE)),
-            withStore(
                     "one-time",
                     "Callers enlist one worker after the other, which finishes in its first turn. At most 9,000 wait for it.",
                     ONE_TIME_PEERS,
                     TURNS + " calls failed",
-                    new Workload(0, ONCE, 1, Calls.ENLIST)),
+                    new Workload(0, ONCE, Calls.ENLIST)),
             withStore(
                     "on-commit",
                     "The same, but each caller enlists in a transaction of Spring, which has no other statement.",
                     "dispatch stored db-scheduler",
                     TURNS + " calls failed",
-                    new Workload(0, ONCE, 1, Calls.ENLIST_ON_COMMIT)),
+                    new Workload(0, ONCE, Calls.ENLIST_ON_COMMIT)),
             withStore(
                     "now-and-then",
                     "Ten workers are enlisted each second, and each finishes in its first turn. Lateness counts from the call of enlist.",
                     ONE_TIME_PEERS,
                     "turns p50 p99 latest callP50 failed",
-                    new Workload(0, ONCE, 1, Calls.ENLIST_NOW_AND_THEN)),
+                    new Workload(0, ONCE, Calls.ENLIST_NOW_AND_THEN)),
             withStore(
                     "rest", "No turn is due.", DURABLE_PEERS, "cores database compilers", new Workload(1_000, ASLEEP)),
             inMemory(
-                    "deadlines",
-                    "Own deadlines against shared ones.",
-                    "dispatch",
-                    TURNS,
-                    new Workload(20_000, OWN_PAUSE),
-                    new Workload(20_000, EVERY)),
-            inMemory(
                     "every",
                     "Many workers that share their deadlines.",
-                    "dispatch tls",
+                    "dispatch",
                     TURNS,
                     new Workload(200_000, EVERY),
                     new Workload(600_000, EVERY)),
@@ -84,13 +70,6 @@ record Shape(
                     TURNS,
                     new Workload(200_000, EVERY),
                     new Workload(600_000, EVERY)),
-            inMemory(
-                    "handover",
-                    "After each window, one instance stops gracefully and joins again.",
-                    "dispatch",
-                    HANDOVER,
-                    new Workload(20_000, OWN_PAUSE),
-                    new Workload(200_000, EVERY)),
             withStore(
                     "handover-postgresql",
                     "After each window, one instance stops gracefully and joins again.",
@@ -103,63 +82,21 @@ record Shape(
                     "Each instance renders its metrics for Prometheus about once a second. A scrape counts as a call.",
                     "dispatch",
                     "calls callP50 callP99 failed cores compilers",
-                    new Workload(1_000, ASLEEP, 1, Calls.SCRAPE),
-                    new Workload(1_000_000, ASLEEP, 1, Calls.SCRAPE)),
-            inMemory(
-                    "kinds",
-                    "One kind at rest against thirty.",
-                    "dispatch",
-                    "cores compilers",
-                    new Workload(3_000, ASLEEP),
-                    new Workload(3_000, ASLEEP, 30, Calls.NONE)),
-            inMemory(
-                    "backlog",
-                    "Each worker is due again right after its turn.",
-                    "dispatch",
-                    "turns cpu partition cores compilers",
-                    new Workload(39_000, ALWAYS_DUE),
-                    new Workload(942_000, ALWAYS_DUE)),
-            inMemory(
-                    "update",
-                    "Callers update one random worker after the other.",
-                    "dispatch",
-                    "calls callP50 callP99 failed cores compilers",
-                    new Workload(10_000, ASLEEP, 1, Calls.UPDATE),
-                    new Workload(1, ASLEEP, 1, Calls.UPDATE)),
+                    new Workload(1_000, ASLEEP, Calls.SCRAPE),
+                    new Workload(1_000_000, ASLEEP, Calls.SCRAPE)),
             withStore(
                     "messages",
                     "Callers send to one random worker after the other. A handled message counts as a turn. At most 9,000 wait.",
                     "dispatch stored restate",
                     MESSAGES,
-                    new Workload(10_000, ASLEEP, 1, Calls.SEND),
-                    new Workload(10_000, ASLEEP, 1, Calls.CALL)),
-            withStore(
-                    "mailbox",
-                    "The same with one worker. Sends keep its mailbox full.",
-                    "dispatch",
-                    MESSAGES,
-                    new Workload(1, ASLEEP, 1, Calls.CALL),
-                    new Workload(1, ASLEEP, 1, Calls.SEND),
-                    new Workload(1, ASLEEP, 1, Calls.SEND).withMailbox(10_000)),
-            withStore(
-                    "keys",
-                    "Each call has a new idempotency key.",
-                    "dispatch",
-                    MESSAGES + " live",
-                    new Workload(10_000, ASLEEP, 1, Calls.CALL).withKeys(100_000),
-                    new Workload(10_000, ASLEEP, 1, Calls.CALL).withKeys(1_000_000)),
+                    new Workload(10_000, ASLEEP, Calls.SEND),
+                    new Workload(10_000, ASLEEP, Calls.CALL)),
             inMemory(
                     "heap-asleep",
                     "The heap of sleeping workers with four fields, with their backups.",
                     "dispatch",
                     "heap bytes",
-                    new Workload(500_000, ASLEEP)),
-            inMemory(
-                    "heap-finished",
-                    "The heap that finished workers leave behind.",
-                    "dispatch",
-                    "heap bytes",
-                    new Workload(1_000_000, ONCE)));
+                    new Workload(500_000, ASLEEP)));
 
     private static Shape withStore(String name, String title, String peers, String columns, Workload... workloads) {
         return new Shape(name, title, true, words(peers), words(columns), List.of(workloads));

@@ -29,7 +29,7 @@ final class WorkerOptions {
             names = "--dispatch",
             paramLabel = "NAME=CLASSPATH",
             description =
-                    "A build of Dispatch with its libraries, for workers, waiting and restart. Repeat it to compare builds, such as"
+                    "A build of Dispatch with its libraries, for workers and restart. Repeat it to compare builds, such as"
                             + " --dispatch 'now=src/library/target/*:target/center/lib/*'"
                             + " --dispatch 'before=../before/src/library/target/*:../before/target/center/lib/*'; default: the first of these.")
     private Map<String, String> builds = new LinkedHashMap<>();

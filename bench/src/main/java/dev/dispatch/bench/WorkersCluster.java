@@ -9,7 +9,6 @@ import dev.dispatch.bench.workers.Workload;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleSupplier;
 import org.HdrHistogram.Histogram;
 
@@ -17,9 +16,6 @@ import org.HdrHistogram.Histogram;
 final class WorkersCluster {
 
     private static final int BATCH = 2_000;
-
-    /** The most workers with one turn that wait for it while further ones are enlisted. */
-    private static final int MAX_BACKLOG = 20_000;
 
     /** Every worker that is awake takes a turn within this time. */
     private static final Duration ROUND = Duration.ofSeconds(8);
@@ -47,21 +43,10 @@ final class WorkersCluster {
         return new Measurements().with("heap", growth / 1e6).with("bytes", growth / workload.workers());
     }
 
-    /** Enlists all workers. Those with one turn have finished when it returns. */
     private void enlist() {
-        AtomicLong turns = new AtomicLong();
         for (int from = 0; from < workload.workers(); from += BATCH) {
             int to = Math.min(from + BATCH, workload.workers());
             cluster.http().send(cluster.system().creationRequest(cluster.node(from / BATCH), from, to - from));
-            int awaited = to == workload.workers() ? to : to - MAX_BACKLOG;
-            if (workload.pace() == Workload.Pace.ONCE && turns.get() < awaited) {
-                Wait.until(
-                        awaited + " workers have finished",
-                        Duration.ofMinutes(2),
-                        () -> turns.addAndGet(
-                                        figures(cluster.nodes()).lateness().getTotalCount())
-                                >= awaited);
-            }
         }
     }
 
@@ -99,7 +84,7 @@ final class WorkersCluster {
     Measurements window(Duration length) {
         // Reading /proc takes a while on busy cores, so the figures of the instances have a clock of their own
         Usage before = Usage.of(cluster, database);
-        long partitionBefore = figures(cluster.nodes()).partitionNanos();
+        ask(cluster.nodes(), "/figures"); // resets them
         long start = System.nanoTime();
         Wait.sleep(length);
         Figures figures = figures(cluster.nodes());
@@ -110,7 +95,6 @@ final class WorkersCluster {
         return new Measurements()
                 .with("turns", turns / seconds)
                 .with("cpu", busy * seconds / turns * 1e6)
-                .with("partition", (figures.partitionNanos() - partitionBefore) / turns / 1e3)
                 .with("calls", figures.calls().getTotalCount() / seconds)
                 .with("callP50", millis(figures.calls(), 50))
                 .with("callP99", millis(figures.calls(), 99))

@@ -17,11 +17,6 @@ import java.util.function.Supplier;
 /** Runs one workload on three new instances of a peer, with a new store. */
 record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer peer, String build) {
 
-    private static final String ADD_KEYS = """
-            INSERT INTO dispatch_keys (digest, kind, name, idempotency_key, expires_at) \
-            SELECT encode(sha256(n::text::bytea), 'base64'), 'devices', 'hero-' || mod(n, %d), md5(n::text), 4e12 \
-            FROM generate_series(1, %d) n""";
-
     /** Returns a cold and a warm row. The size of the heap has only one row, and so has a run that fails while it is cold. */
     List<Row> rows(PeerSystem system) {
         return context.attemptAll(labels("–"), () -> {
@@ -53,9 +48,6 @@ record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer pee
                 database.execute(DbSchedulerSystem.SCHEMA);
             }
             try (Cluster cluster = context.start(system.with("--database", PostgresqlStore.URL_WITH_USER))) {
-                if (workload.keys() > 0) {
-                    database.execute(ADD_KEYS.formatted(workload.workers(), workload.keys()));
-                }
                 return measure(cluster, database::cpuSeconds);
             }
         }
@@ -69,21 +61,17 @@ record WorkersRun(BenchContext context, Shape shape, Workload workload, Peer pee
         }
         workers.start();
         Row cold = once.repeat(
-                labels("cold"), () -> window(cluster, workers, context.workers().cold()));
+                labels("cold"), () -> window(workers, context.workers().cold()));
         Row warm = context.attempt(labels("warm"), () -> {
             workers.warmUp(context.workers().warmUp());
-            return profiled(
-                    cluster, () -> context.repeat(labels("warm"), () -> window(cluster, workers, context.window())));
+            return profiled(cluster, () -> context.repeat(labels("warm"), () -> window(workers, context.window())));
         });
         return List.of(cold, warm);
     }
 
-    private Measurements window(Cluster cluster, WorkersCluster workers, Duration length) {
+    private Measurements window(WorkersCluster workers, Duration length) {
         Measurements window = workers.window(length);
-        if (shape.has("stop")) {
-            return window.and(workers.stopAndJoin());
-        }
-        return shape.has("live") ? window.with("live", cluster.heapBytes() / 1e6) : window;
+        return shape.has("stop") ? window.and(workers.stopAndJoin()) : window;
     }
 
     private Row profiled(Cluster cluster, Supplier<Row> measurement) {

@@ -14,7 +14,6 @@ final class WorkersScenario extends Scenario {
     private static final List<Column> COLUMNS = List.of(
             new Column("turns", "turns/s", 0),
             new Column("cpu", "CPU µs per turn", 1),
-            new Column("partition", "of them on partition threads", 1),
             new Column("calls", "calls/s", 0),
             new Column("callP50", "call p50 ms", 1),
             new Column("callP99", "call p99 ms", 1),
@@ -27,7 +26,6 @@ final class WorkersScenario extends Scenario {
             new Column("cores", "cores", 3),
             new Column("database", "of them the database", 3),
             new Column("compilers", "cores of compilers, not included", 3),
-            new Column("live", "all heaps afterwards MB", 1),
             new Column("heap", "growth of all heaps MB", 1),
             new Column("bytes", "bytes per worker", 0));
 

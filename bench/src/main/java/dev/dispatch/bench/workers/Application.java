@@ -7,7 +7,6 @@ import dev.dispatch.bench.workers.Workload.Pace;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +28,6 @@ final class Application {
     private final Recorder lateness = new Recorder(Figures.DIGITS);
     private final Recorder calls = new Recorder(Figures.DIGITS);
     private final AtomicLong failedCalls = new AtomicLong();
-    private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final Semaphore ahead = new Semaphore(MAX_AHEAD);
     private volatile int speed = 1;
 
@@ -59,10 +57,6 @@ final class Application {
                 switch (workload.pace()) {
                     case OWN_PAUSE -> now.plusMillis(ThreadLocalRandom.current().nextLong(2_000, 6_000) / speed);
                     case EVERY -> dueAt.plus(Cluster.TURN_INTERVAL);
-                    case ALWAYS_DUE -> {
-                        started.join(); // otherwise the backlog would slow down its own creation
-                        yield now;
-                    }
                     case ONCE -> {
                         ahead.release();
                         yield now;
@@ -80,7 +74,6 @@ final class Application {
 
     /** Starts the callers of an instance. */
     void start(WorkerSystem system, int instance) {
-        started.complete(null);
         for (int caller = instance; caller < workload.calls().callers; caller += Cluster.NODES) {
             String name = "caller-" + caller;
             new Thread(() -> callForever(system, name), name).start();
@@ -123,18 +116,14 @@ final class Application {
         switch (workload.calls()) {
             case ENLIST, ENLIST_NOW_AND_THEN -> system.enlist(newName, firstState(newName));
             case ENLIST_ON_COMMIT -> system.enlistInTransaction(newName, firstState(newName));
-            case UPDATE, SEND, CALL ->
-                system.change(PeerMember.nameOf(ThreadLocalRandom.current().nextInt(workload.workers())));
+            case SEND, CALL ->
+                system.send(PeerMember.nameOf(ThreadLocalRandom.current().nextInt(workload.workers())));
             case SCRAPE -> system.scrape();
             case NONE -> throw new IllegalStateException("This workload has no callers");
         }
     }
 
     Figures takeFigures() {
-        return new Figures(
-                lateness.getIntervalHistogram(),
-                calls.getIntervalHistogram(),
-                failedCalls.getAndSet(0),
-                Figures.partitionThreadNanos());
+        return new Figures(lateness.getIntervalHistogram(), calls.getIntervalHistogram(), failedCalls.getAndSet(0));
     }
 }

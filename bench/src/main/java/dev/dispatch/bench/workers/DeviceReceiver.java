@@ -8,15 +8,13 @@ import dev.dispatch.worker.WorkerMessage;
 import dev.dispatch.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** The worker of the workloads with messages. Other workloads do not load this class, so they run with builds that have no messages. */
 record DeviceReceiver(Application application) implements Receiver<Device, DeviceReceiver.Check> {
 
     private static final Duration BACKOFF = Duration.ofMillis(200);
 
-    record Check(@Nullable String idempotencyKey, long sentMicros) implements WorkerMessage<Device> {}
+    record Check(long sentMicros) implements WorkerMessage<Device> {}
 
     @Override
     public Device receive(Device device, Check check, Turn turn) {
@@ -25,8 +23,7 @@ record DeviceReceiver(Application application) implements Receiver<Device, Devic
 
     /** Sends one message, and backs off while the mailbox is full. */
     static void send(Workload workload, Workers<Device> workers, String name) {
-        Check check =
-                new Check(workload.keys() == 0 ? null : UUID.randomUUID().toString(), Device.micros(Instant.now()));
+        Check check = new Check(Device.micros(Instant.now()));
         while (true) {
             try {
                 if (workload.calls() == Workload.Calls.CALL) {

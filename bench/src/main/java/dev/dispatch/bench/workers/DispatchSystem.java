@@ -10,15 +10,11 @@ import dev.dispatch.worker.Worker;
 import dev.dispatch.worker.Workers;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -36,12 +32,12 @@ final class DispatchSystem implements WorkerSystem {
     private static final Pattern COUNTED_WORKERS = Pattern.compile("dispatch_workers_alive\\{.*} \\d");
 
     private final Workload workload;
-    private final List<Workers<Device>> kinds;
+    private final Workers<Device> devices;
     private final @Nullable TransactionTemplate transactions;
     private final @Nullable PrometheusMeterRegistry meters;
 
     /**
-     * Starts an instance. Its first kind is named {@code devices}.
+     * Starts an instance. Its kind is named {@code devices}.
      *
      * @param serverPort of the {@link SlowServer}, if turns call it
      */
@@ -49,7 +45,6 @@ final class DispatchSystem implements WorkerSystem {
             Application application, int firstPort, @Nullable Integer serverPort, @Nullable DataSource database) {
         Workload workload = application.workload();
         if (workload.hasMessages()) {
-            System.setProperty("dispatch.workers.devices.max-messages", "" + workload.mailbox());
             return new DispatchSystem(
                     DeviceReceiver.class, new DeviceReceiver(application), workload, firstPort, database);
         }
@@ -63,13 +58,10 @@ final class DispatchSystem implements WorkerSystem {
         this.workload = workload;
         transactions = database == null ? null : new TransactionTemplate(new DataSourceTransactionManager(database));
         meters = workload.calls() == Calls.SCRAPE ? new PrometheusMeterRegistry(PrometheusConfig.DEFAULT) : null;
-        List<String> names = IntStream.range(0, workload.kinds())
-                .mapToObj(kind -> kind == 0 ? "devices" : "devices" + kind)
-                .toList();
         ConfigurableApplicationContext application = new SpringApplicationBuilder(autoConfiguration())
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext context) -> {
-                    names.forEach(name -> context.registerBean(name, type, () -> worker));
+                    context.registerBean("devices", type, () -> worker);
                     if (database != null) {
                         context.registerBean(DataSource.class, () -> database);
                     }
@@ -81,10 +73,9 @@ final class DispatchSystem implements WorkerSystem {
                         "spring.config.name=none",
                         "spring.application.name=bench",
                         "dispatch.cluster.port=" + firstPort,
-                        "dispatch.store.type=" + (database == null ? "none" : "application"),
-                        "dispatch.workers.devices.timeout=10m") // turns wait while a backlog is enlisted
+                        "dispatch.store.type=" + (database == null ? "none" : "application"))
                 .run();
-        kinds = names.stream().map(name -> workers(application, name)).toList();
+        devices = workers(application);
     }
 
     /** Only that of Dispatch, because the class path has the libraries of a center. */
@@ -97,9 +88,9 @@ final class DispatchSystem implements WorkerSystem {
                 .orElseThrow(() -> new IllegalStateException("The class path lacks the resources of Dispatch"));
     }
 
-    @SuppressWarnings("unchecked") // all kinds have this state
-    private static Workers<Device> workers(ConfigurableApplicationContext application, String kind) {
-        return BeanFactoryAnnotationUtils.qualifiedBeanOfType(application.getBeanFactory(), Workers.class, kind);
+    @SuppressWarnings("unchecked") // the only kind has this state
+    private static Workers<Device> workers(ConfigurableApplicationContext application) {
+        return application.getBean(Workers.class);
     }
 
     /** Also waits for migrations and backups, which the API of Dispatch does not show. */
@@ -112,21 +103,18 @@ final class DispatchSystem implements WorkerSystem {
 
     @Override
     public void enlist(String name, Device device) {
-        kindOf(name).enlist(name, device);
+        devices.enlist(name, device);
     }
 
     @Override
-    public void enlist(Map<String, Device> devices) {
-        devices.entrySet().stream()
-                .collect(Collectors.groupingBy(
-                        device -> kindOf(device.getKey()), Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
-                .forEach(Workers::enlist);
+    public void enlist(Map<String, Device> states) {
+        devices.enlist(states);
     }
 
     @Override
     public void enlistInTransaction(String name, Device device) {
         Objects.requireNonNull(transactions)
-                .executeWithoutResult(transaction -> kindOf(name).onCommit().enlist(name, device));
+                .executeWithoutResult(transaction -> devices.onCommit().enlist(name, device));
     }
 
     @Override
@@ -137,16 +125,8 @@ final class DispatchSystem implements WorkerSystem {
     }
 
     @Override
-    public void change(String name) {
-        if (workload.hasMessages()) {
-            DeviceReceiver.send(workload, kindOf(name), name);
-        } else {
-            kindOf(name).update(name, device -> device.checked(device.dueAt()));
-        }
-    }
-
-    private Workers<Device> kindOf(String name) {
-        return kinds.get(Math.floorMod(name.hashCode(), kinds.size()));
+    public void send(String name) {
+        DeviceReceiver.send(workload, devices, name);
     }
 
     private record DeviceWorker(Application application) implements Worker<Device> {
@@ -168,7 +148,7 @@ final class DispatchSystem implements WorkerSystem {
             return switch (application.workload().pace()) {
                 case EVERY -> Schedule.every(Cluster.TURN_INTERVAL);
                 case ASLEEP -> Schedule.at(device.dueAt());
-                case OWN_PAUSE, ALWAYS_DUE, ONCE -> Schedule.once();
+                case OWN_PAUSE, ONCE -> Schedule.once();
             };
         }
     }

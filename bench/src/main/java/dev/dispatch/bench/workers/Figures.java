@@ -1,11 +1,8 @@
 package dev.dispatch.bench.workers;
 
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.Objects;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -13,28 +10,13 @@ import org.HdrHistogram.Histogram;
  *
  * @param lateness of each turn
  * @param calls the duration of each successful call
- * @param partitionNanos the processor time of Hazelcast's partition threads since the start of the process
  */
-public record Figures(Histogram lateness, Histogram calls, long failedCalls, long partitionNanos) {
+public record Figures(Histogram lateness, Histogram calls, long failedCalls) {
 
     static final int DIGITS = 3;
 
-    /** Asks the JVM, because {@code /proc} cuts the names of threads at 15 characters. */
-    static long partitionThreadNanos() {
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        return Arrays.stream(threads.getThreadInfo(threads.getAllThreadIds()))
-                .filter(Objects::nonNull)
-                .filter(thread -> thread.getThreadName().contains(".partition-operation."))
-                .mapToLong(thread -> threads.getThreadCpuTime(thread.getThreadId()))
-                .sum();
-    }
-
     public Figures plus(Figures other) {
-        return new Figures(
-                sum(lateness, other.lateness),
-                sum(calls, other.calls),
-                failedCalls + other.failedCalls,
-                partitionNanos + other.partitionNanos);
+        return new Figures(sum(lateness, other.lateness), sum(calls, other.calls), failedCalls + other.failedCalls);
     }
 
     private static Histogram sum(Histogram one, Histogram other) {
@@ -46,8 +28,8 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls, lon
 
     String encode() {
         ByteBuffer bytes = ByteBuffer.allocate(
-                2 * Long.BYTES + lateness.getNeededByteBufferCapacity() + calls.getNeededByteBufferCapacity());
-        bytes.putLong(failedCalls).putLong(partitionNanos);
+                Long.BYTES + lateness.getNeededByteBufferCapacity() + calls.getNeededByteBufferCapacity());
+        bytes.putLong(failedCalls);
         lateness.encodeIntoByteBuffer(bytes);
         calls.encodeIntoByteBuffer(bytes);
         return Base64.getEncoder().encodeToString(Arrays.copyOf(bytes.array(), bytes.position()));
@@ -56,8 +38,7 @@ public record Figures(Histogram lateness, Histogram calls, long failedCalls, lon
     public static Figures decode(String text) {
         ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(text));
         long failedCalls = bytes.getLong();
-        long partitionNanos = bytes.getLong();
         Histogram lateness = Histogram.decodeFromByteBuffer(bytes, 0);
-        return new Figures(lateness, Histogram.decodeFromByteBuffer(bytes, 0), failedCalls, partitionNanos);
+        return new Figures(lateness, Histogram.decodeFromByteBuffer(bytes, 0), failedCalls);
     }
 }

@@ -105,7 +105,7 @@ final class RestateSystem implements WorkerSystem {
     }
 
     @Override
-    public void change(String name) {
+    public void send(String name) {
         Request<Long, Device> message = RECEIVE.request(name, Device.micros(Instant.now()));
         if (application.workload().calls() == Calls.CALL) {
             client.call(message);

@@ -172,7 +172,7 @@ public final class SlowServer implements AutoCloseable {
             return; // the client has closed the connection
         }
         connection.call = null;
-        String body = checker.answer(due.call(), System.nanoTime()) + "\n";
+        String body = checker.answer(due.call()) + "\n";
         String response = "HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         try {
             // The send buffer is empty, so one write is enough
@@ -184,7 +184,7 @@ public final class SlowServer implements AutoCloseable {
 
     private void drop(Connection connection) throws IOException {
         if (connection.call != null) {
-            checker.abort(connection.call, System.nanoTime());
+            checker.abort(connection.call);
             connection.call = null;
         }
         connection.channel.close();

@@ -21,7 +21,6 @@ public final class TurnChecker {
     private final List<String> examples = new ArrayList<>();
     private final Histogram lateness = new Histogram(3);
     private long lastToken;
-    private long waitedNanos;
     private long lost;
     private long recoveryNanos;
     private long requestNanos;
@@ -45,13 +44,11 @@ public final class TurnChecker {
      * The measurements of a period.
      *
      * @param lateMillis of the first attempt of each turn
-     * @param waitedSeconds the total duration of the attempts that have ended
      * @param lost turns of killed instances that have begun again
      * @param recoverySeconds the longest time from a kill until such a turn began again; NaN without one
      * @param requestSeconds the same until the server had its request
      */
-    public record Figures(
-            Histogram lateMillis, double waitedSeconds, long lost, double recoverySeconds, double requestSeconds) {}
+    public record Figures(Histogram lateMillis, long lost, double recoverySeconds, double requestSeconds) {}
 
     /**
      * The violations of a period.
@@ -127,16 +124,15 @@ public final class TurnChecker {
     }
 
     /** Ends an attempt, and returns a unique token for the state that it produces. */
-    synchronized long answer(Call call, long now) {
-        abort(call, now);
+    synchronized long answer(Call call) {
+        abort(call);
         call.token = ++lastToken;
         return call.token;
     }
 
     /** Ends an attempt without an answer. */
-    synchronized void abort(Call call, long now) {
+    synchronized void abort(Call call) {
         call.isRunning = false;
-        waitedNanos += now - call.beganAt;
     }
 
     /** Allows retries of the turns of an instance. Call it right before the kill. */
@@ -169,12 +165,10 @@ public final class TurnChecker {
     public synchronized Figures takeFigures() {
         Figures figures = new Figures(
                 lateness.copy(),
-                waitedNanos / 1e9,
                 lost,
                 lost == 0 ? Double.NaN : recoveryNanos / 1e9,
                 lost == 0 ? Double.NaN : requestNanos / 1e9);
         lateness.reset();
-        waitedNanos = 0;
         lost = 0;
         recoveryNanos = 0;
         requestNanos = 0;

@@ -26,8 +26,8 @@ interface WorkerSystem {
         throw new UnsupportedOperationException("This system is not measured with scrapes");
     }
 
-    /** Changes the state of a worker, by an update or a message as the workload says. */
-    default void change(String name) {
-        throw new UnsupportedOperationException("This system is not measured with updates and messages");
+    /** Sends a message to a worker, and waits for its result if the workload says so. */
+    default void send(String name) {
+        throw new UnsupportedOperationException("This system is not measured with messages");
     }
 }

@@ -18,13 +18,13 @@ import tools.jackson.databind.json.JsonMapper;
 /** The process of an instance that runs a {@link Workload}. The benchmark steers it by {@code /start}, {@code /hurry}, {@code /settle} and {@code /figures}. */
 public final class WorkersPeer implements Callable<Integer> {
 
-    /** The threads for turns of db-scheduler and JobRunr. */
+    /** The threads for turns of db-scheduler. */
     static final int THREADS = 20;
 
     @Mixin
     private final PeerOptions options = new PeerOptions();
 
-    @Option(names = "--system", description = "db-scheduler, jobrunr, dbos or restate; otherwise Dispatch")
+    @Option(names = "--system", description = "db-scheduler, dbos or restate; otherwise Dispatch")
     private String name = "";
 
     @Option(names = "--workload", required = true, description = "As JSON")
@@ -52,7 +52,6 @@ public final class WorkersPeer implements Callable<Integer> {
         Application application = new Application(new JsonMapper().readValue(workload, Workload.class));
         WorkerSystem system = switch (name) {
             case "db-scheduler" -> new DbSchedulerSystem(application, database());
-            case "jobrunr" -> new JobRunrSystem(application, database());
             case "dbos" -> new DbosSystem(application, database(), instance);
             case "restate" -> new RestateSystem(application, instance, options.clusterPort());
             default ->

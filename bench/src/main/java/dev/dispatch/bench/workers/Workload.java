@@ -6,13 +6,8 @@ import java.util.Locale;
  * The work that every system gets. Turns do nothing but change their state.
  *
  * @param workers enlisted in batches before the warm-up
- * @param kinds over which the workers are spread
- * @param mailbox the size of a mailbox
- * @param keys how many idempotency keys the store has at the start. If there are any, each message has a new one
  */
-public record Workload(int workers, Pace pace, int kinds, Calls calls, int mailbox, int keys) {
-
-    private static final int DEFAULT_MAILBOX = 1_000;
+public record Workload(int workers, Pace pace, Calls calls) {
 
     /** So many workers are spread over all instances. */
     private static final int SPREAD_WORKERS = 100;
@@ -21,7 +16,6 @@ public record Workload(int workers, Pace pace, int kinds, Calls calls, int mailb
     public enum Pace {
         OWN_PAUSE("pauses of 2 to 6 s"),
         EVERY("every 4 s"),
-        ALWAYS_DUE("always due"),
         ONCE("one turn"),
         ASLEEP("asleep");
 
@@ -38,7 +32,6 @@ public record Workload(int workers, Pace pace, int kinds, Calls calls, int mailb
         ENLIST(32, 0),
         ENLIST_ON_COMMIT(32, 0),
         ENLIST_NOW_AND_THEN(3, 300),
-        UPDATE(32, 0),
         SEND(32, 0),
         CALL(32, 0),
         SCRAPE(3, 1_000);
@@ -56,19 +49,7 @@ public record Workload(int workers, Pace pace, int kinds, Calls calls, int mailb
     }
 
     public Workload(int workers, Pace pace) {
-        this(workers, pace, 1, Calls.NONE);
-    }
-
-    public Workload(int workers, Pace pace, int kinds, Calls calls) {
-        this(workers, pace, kinds, calls, DEFAULT_MAILBOX, 0);
-    }
-
-    public Workload withMailbox(int size) {
-        return new Workload(workers, pace, kinds, calls, size, keys);
-    }
-
-    public Workload withKeys(int count) {
-        return new Workload(workers, pace, kinds, calls, mailbox, count);
+        this(workers, pace, Calls.NONE);
     }
 
     public boolean hasMessages() {
@@ -81,16 +62,13 @@ public record Workload(int workers, Pace pace, int kinds, Calls calls, int mailb
     }
 
     public Workload withWorkers(int count) {
-        return new Workload(count, pace, kinds, calls, mailbox, keys);
+        return new Workload(count, pace, calls);
     }
 
     @Override
     public String toString() {
         return (workers == 0 ? "" : workers + ", ")
                 + (hasMessages() ? calls.name().toLowerCase(Locale.ROOT) : pace.title)
-                + (mailbox == DEFAULT_MAILBOX ? "" : ", mailbox of " + mailbox)
-                + (keys == 0 ? "" : ", " + keys + " keys")
-                + (kinds == 1 ? "" : ", " + kinds + " kinds")
                 + (calls == Calls.NONE ? "" : ", " + calls.callers + " callers");
     }
 }

@@ -23,7 +23,7 @@ class TurnCheckerTests {
     private long turn(long counter, long parent, long process) {
         Call call = begin(counter, parent, process);
         now += SECOND;
-        return checker.answer(call, now);
+        return checker.answer(call);
     }
 
     private Map<Violation, Long> violations() {
@@ -38,7 +38,6 @@ class TurnCheckerTests {
         assertThat(violations()).isEmpty();
         TurnChecker.Figures figures = checker.takeFigures();
         assertThat(figures.lateMillis().getTotalCount()).isEqualTo(3);
-        assertThat(figures.waitedSeconds()).isEqualTo(3);
         assertThat(figures.recoverySeconds()).isNaN();
     }
 
@@ -63,7 +62,7 @@ class TurnCheckerTests {
         checker.killed(ONE, now);
         Call retry = begin(0, 0, OTHER);
         begin(0, 0, ONE);
-        turn(1, checker.answer(retry, now), OTHER);
+        turn(1, checker.answer(retry), OTHER);
 
         assertThat(violations()).isEmpty();
         assertThat(checker.takeFigures().lost()).isOne();
@@ -114,7 +113,7 @@ class TurnCheckerTests {
 
     @Test
     void findsStateOfAttemptWithoutAnswer() {
-        checker.abort(begin(0, 0, ONE), now);
+        checker.abort(begin(0, 0, ONE));
         turn(1, 0, ONE);
 
         assertThat(violations()).isEqualTo(Map.of(Violation.FORK, 1L));
