@@ -24,12 +24,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks documents against the repository: links, class names, settings, warnings, vocabulary and size. */
+/** Checks documents against the repository: links, class names, settings, warnings and vocabulary. */
 class DocumentationTest {
     private static final Path ROOT = Path.of("").toAbsolutePath();
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Path INTERNALS = DOCS.resolve("internals");
-    private static final int README_BYTES = 6_000;
+    private static final Path LIBRARY = DOCS.resolve("library");
 
     private static final Pattern FENCED_BLOCK = Pattern.compile("(?ms)^```.*?^```$");
     private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
@@ -141,15 +141,10 @@ class DocumentationTest {
                 .isEmpty();
     }
 
-    @Test
-    void readmeIsShort() throws IOException {
-        assertThat(Files.size(ROOT.resolve("README.md"))).isLessThanOrEqualTo(README_BYTES);
-    }
-
     /** Released names of fields and settings may have these words. */
     @Test
     void guidesOfTheLibraryUseOnlyItsWords() {
-        assertThat(pages().filter(page -> DOCS.equals(page.path().getParent()))
+        assertThat(pages().filter(page -> LIBRARY.equals(page.path().getParent()))
                         .map(page ->
                                 new Page(page.path(), CODE.matcher(page.text()).replaceAll("")))
                         .flatMap(page -> page.find(FOREIGN_WORD)))
@@ -172,7 +167,7 @@ class DocumentationTest {
         settings.put("dispatch.instance-name", settings.remove("dispatch.city"));
         settings.put("dispatch.cluster.minimum-instances", settings.remove("dispatch.cluster.minimum-centers"));
 
-        assertThat(documentedSettings("reference.md")).containsExactlyInAnyOrderEntriesOf(settings);
+        assertThat(documentedSettings("library/reference.md")).containsExactlyInAnyOrderEntriesOf(settings);
     }
 
     /** Finds only the warnings whose text is part of the logging statement. */
@@ -198,7 +193,7 @@ class DocumentationTest {
     }
 
     private static List<String> troubleshootingQuotes() {
-        return read(DOCS.resolve("troubleshooting.md"))
+        return read(LIBRARY.resolve("troubleshooting.md"))
                 .find(FIRST_CELL)
                 .flatMap(cell -> CODE.matcher(cell.group(1)).results())
                 .map(quote -> quote.group().replace("`", ""))

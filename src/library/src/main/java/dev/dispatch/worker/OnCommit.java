@@ -11,13 +11,33 @@ package dev.dispatch.worker;
  *
  * <p>A method throws an {@link IllegalArgumentException} if the name, state or message is invalid, and an {@link IllegalStateException} in a
  * read-only transaction. If the database fails, it throws Spring's {@code DataAccessException}, as any statement of the transaction does.
+ *
+ * <p>A method also throws if the heaps have no room for the state or message. If the store rejects a worker after the
+ * commit, the worker lives only in memory.
+ *
+ * <p>A change belongs to the innermost transaction on the database of the store, and rolls back with a savepoint. That
+ * also holds in a JPA callback such as {@code @PostPersist}. In a reactive transaction, or in a
+ * {@code @TransactionalEventListener} after the commit, a change is made as without a transaction.
+ *
+ * <p>In a post-commit listener of Hibernate, a change gets a commit of its own, so a crash between the two commits loses
+ * it. In {@code afterCommit()} of a synchronization without JPA, Spring commits nothing more. The change can then be lost,
+ * and Dispatch logs an error. Use {@code REQUIRES_NEW} there.
  */
 public interface OnCommit<S> {
 
-    /** Enlists a worker, unless the name is taken then. */
+    /**
+     * Enlists a worker, unless the name is taken then.
+     *
+     * <p>To use a name again after {@link Turn#finish}, prefer {@link #put}. If all instances crash before the last turn is
+     * saved, the finished worker returns to repeat that turn, and its name is taken.
+     */
     void enlist(String name, S state);
 
-    /** Enlists a worker, or replaces its state between two turns. */
+    /**
+     * Enlists a worker, or replaces its state between two turns.
+     *
+     * <p>The next turn waits for this change, but for a minute at most if the database is unreachable.
+     */
     void put(String name, S state);
 
     /** Makes a turn due, unless there is no such worker or it is paused. */
@@ -35,6 +55,8 @@ public interface OnCommit<S> {
      *
      * <p>A full mailbox never refuses the message. The message waits for room, and so do later changes of that name, unless one of them is a
      * {@link #terminate}. A message that is sent at once or by a callback has no place to wait, so it exceeds {@code max-messages} instead.
+     *
+     * <p>A mailbox can also exceed that limit for a while after a failover or a network split.
      */
     default void send(String name, WorkerMessage<S> message) {
         throw new UnsupportedOperationException(getClass().getName() + " does not implement send(); TestWorkers does");

@@ -17,7 +17,15 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A worker handles one message or one scheduled turn at a time.
+ * <p>A worker handles one message or one scheduled turn at a time. The one that has been due for longer goes first.
+ *
+ * <p>After a message, the next scheduled turn keeps its time, id and
+ * backoff, unless the schedule has changed or {@link Turn#next} was called. So with {@link Schedule#once}, a message
+ * causes no turn.
+ *
+ * <p>The start is refused if the bean does not declare {@code M}, or if {@code M} is an interface that is neither sealed
+ * nor has {@code @JsonSubTypes}. It is also refused if two message classes have the same simple name, or if the bean
+ * overrides {@link #turn} but not {@link #schedule}.
  *
  * @param <M> a record, or a sealed interface of records
  */
@@ -28,6 +36,10 @@ public interface Receiver<S, M extends WorkerMessage<S>> extends Worker<S> {
      * can happen twice, so pass {@link Turn#id} as an idempotency key.
      *
      * <p>After an exception, the message is retried, and later messages wait. It becomes a dead letter after {@code max-attempts}.
+     *
+     * <p>{@link Turn#attempt} and {@link Turn#failingFor} describe the message. A timeout counts as a failed attempt. An
+     * interrupt by a shutdown or failover does not, so this method can run again even for {@link Workers#call}. While the
+     * instance stops, an exception counts only if it rejects the message or follows {@link Turn#retryAfter}.
      *
      * @throws MessageRejectedException to make the message a dead letter at once
      */

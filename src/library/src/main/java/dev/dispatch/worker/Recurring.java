@@ -26,6 +26,10 @@ import java.lang.annotation.Target;
  *
  * <p>Set either {@link #every} or {@link #cron}. All values can have placeholders, and the schedule {@code "-"} disables
  * the job. Disable a job at all instances or at none, because it waits while its owner lacks it.
+ *
+ * <p>The method must return only when its work is done. So the start is refused if it is {@code @Async} or a Kotlin
+ * {@code suspend} function, or returns a future or a publisher. The start is also refused if the method has
+ * {@code @Scheduled}, if it is private or final in a bean with a proxy, or if two jobs have the same name.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

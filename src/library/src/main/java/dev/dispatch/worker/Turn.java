@@ -31,6 +31,11 @@ public interface Turn {
         return 1;
     }
 
-    /** Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled turn and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}. */
+    /**
+     * Sets the delay of the retry if this attempt fails, instead of the backoff. The delay may pass the next scheduled turn
+     * and {@code max-retry-after}. The attempt still counts towards {@code max-attempts}.
+     *
+     * <p>Such a failure counts even while the instance stops.
+     */
     default void retryAfter(Duration delay) {}
 }

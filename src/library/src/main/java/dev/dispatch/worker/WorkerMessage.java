@@ -16,6 +16,9 @@ public interface WorkerMessage<S> {
     /**
      * Returns a key of 1 to 200 characters by which repeats are dropped, or null. A worker handles only one message with this key. The key counts from the
      * first success until {@code keep-keys} has passed, even if the worker ends meanwhile.
+     *
+     * <p>A key must not contain U+0000 or an unpaired surrogate. In Kotlin, a property of this name is not enough: add
+     * {@code override fun idempotencyKey() = idempotencyKey}.
      */
     default @Nullable String idempotencyKey() {
         return null;

@@ -60,6 +60,9 @@ public interface Workers<S> {
      *
      * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
      *
+     * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from {@link Receiver#initial}, or
+     * throws a {@link NoSuchElementException} if that state is null.
+     *
      * @throws MessageFailedException if the attempt has failed, or the worker has ended first. The message leaves no dead letter then
      * @throws WorkersUnavailableException if the worker is paused, if the thread is interrupted, or if there is no outcome within the
      *     {@code timeout} of the kind plus five seconds. The message may still be handled, and becomes a dead letter if it then fails. Give it an
@@ -112,6 +115,12 @@ public interface Workers<S> {
      * on a conflict, so it must have no side effects. Waits for a running turn or message, up to the timeout of the kind. It does not wait for
      * the other messages in the mailbox.
      *
+     * <p>If the schedule stays the same, the next turn keeps its time, except with {@link Schedule#once}. But each change
+     * resets the backoff, so a failing worker is then retried at once. While the change waits for the store, the next turn
+     * waits too.
+     *
+     * <p>If an update from a turn is refused, the target begins no new turn for one second, so that the caller can retry.
+     *
      * @throws NoSuchElementException if there is no such worker
      * @throws UnreadableStateException if its state does not fit the type
      * @throws IllegalStateException if called from a turn while that worker is running: two turns could wait for each other
@@ -122,10 +131,18 @@ public interface Workers<S> {
      * Makes a turn due now, and returns false if there is no such worker or it is paused. During an attempt, it adds a turn after the present
      * one. Between two attempts of a failing turn, it only brings the retry forward. If an attempt is running and then fails, its
      * retry is due at once. The schedule stays, and an early retry does not lengthen the backoff.
+     *
+     * <p>Several calls during one attempt add only one turn, and {@link Turn#finish} drops that turn.
      */
     boolean run(String name);
 
-    /** Pauses a worker until {@link #resume}, and returns false if there is none of this name. A turn that has begun goes on. */
+    /**
+     * Pauses a worker until {@link #resume}, and returns false if there is none of this name. A turn that has begun goes on.
+     *
+     * <p>No turn begins after this method or {@link #terminate} has returned, unless the worker is just moving to another
+     * instance. A {@code @Transactional} turn begins when it asks for its connection, so its code can still start later if the
+     * pool is exhausted.
+     */
     boolean pause(String name);
 
     /** Ends a pause, and returns false if there is no such worker. */

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The recipes of {@code docs/workers.md}. */
+/** The recipes of {@code docs/library/workers.md}. */
 class RecipeTests {
     private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
 

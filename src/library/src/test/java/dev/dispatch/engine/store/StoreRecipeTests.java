@@ -1,5 +1,6 @@
 package dev.dispatch.engine.store;
 
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +23,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +42,7 @@ import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Follows the recipes of {@code docs/store.md} while production runs, with the SQL of that page. */
+/** Follows the recipes of {@code docs/library/store.md} while production runs, with the SQL of that page. */
 @Slow
 class StoreRecipeTests {
     private static final Item ASLEEP = new Item("asleep", 0, 0, 0);
@@ -79,7 +81,7 @@ class StoreRecipeTests {
 
     /** The code on the page that begins with these words. */
     private static String documented(String start) throws IOException {
-        String page = Files.readString(Path.of("docs/store.md"));
+        String page = Files.readString(Path.of("docs/library/store.md"));
         int from = assertThat(page).contains(start).actual().indexOf(start);
         return page.substring(from, page.indexOf('`', from));
     }
@@ -142,10 +144,10 @@ class StoreRecipeTests {
         String user = "clerk" + System.nanoTime();
         sql(url).execute("CREATE USER %s %s 'clerk'".formatted(user, isPostgresql ? "PASSWORD" : "IDENTIFIED BY"));
         for (String table : WorkerSchema.TABLES) {
-            sql(url).execute("GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %s".formatted(table, user));
+            sql(url).execute("GRANT %s ON %s TO %s".formatted(documented("SELECT, INSERT"), table, user));
         }
         DataSource limited = new DriverManagerDataSource(url, user, "clerk");
-        Workers<Item> items = start(limited, "--dispatch.store.initialize-schema=false");
+        Workers<Item> items = start(limited, "--" + documented("dispatch.store.initialize-schema"));
 
         new TransactionTemplate(new JdbcTransactionManager(limited)).executeWithoutResult(status -> {
             items.onCommit().enlist("Ada", ASLEEP);
@@ -158,10 +160,32 @@ class StoreRecipeTests {
         String query = documented("SELECT name, state");
         query = isPostgresql ? query : query.replace("state::jsonb ->> 'address'", documented("json_"));
         assertThat(new JdbcTemplate(limited)
-                        .query(
-                                query.replace("address", "shape").replace("devices", "items"),
-                                (row, index) -> row.getString(1) + " is " + row.getString(2)))
+                        .query(forItems(query), (row, index) -> row.getString(1) + " is " + row.getString(2)))
                 .containsExactly("Ada is asleep");
+    }
+
+    @Test
+    void indexFindsLivingWorkersByAFieldInTheTablesOfFlyway() throws IOException {
+        String url = TestDatabase.POSTGRESQL.create(folder);
+        migrate(TestDatabase.POSTGRESQL, url);
+        sql(url).execute(forItems(documented("CREATE INDEX")));
+        Workers<Item> items = start(TestDatabase.connect(url), "--" + documented("dispatch.store.initialize-schema"));
+        items.enlist("Ada", ASLEEP);
+        items.enlist("Gone", ASLEEP);
+        items.terminate("Gone");
+        // Enough other workers for the planner to prefer the index
+        items.enlist(
+                IntStream.range(0, 1_000).boxed().collect(toMap(n -> "Other " + n, n -> new Item("other", 0, 0, 0))));
+        sql(url).execute("ANALYZE dispatch_workers");
+
+        String query = forItems(documented("SELECT name FROM"));
+
+        assertThat(sql(url).queryForList(query, String.class)).containsExactly("Ada");
+        assertThat(sql(url).queryForList("EXPLAIN " + query).toString()).contains("items_by_shape");
+    }
+
+    private static String forItems(String sql) {
+        return sql.replace("address", "shape").replace("devices", "items").replace("10.0.0.7", "asleep");
     }
 
     /** Runs the scripts: on PostgreSQL by Flyway, as copies with other numbers. */

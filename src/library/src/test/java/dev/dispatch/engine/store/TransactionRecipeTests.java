@@ -25,7 +25,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Runs the examples of {@code docs/transactions.md} on each database. */
+/** Runs the examples of {@code docs/library/transactions.md} on each database. */
 class TransactionRecipeTests {
 
     record Reminder(int visit, Instant at) {}

@@ -517,7 +517,7 @@ class WorkerTableTests {
         if (database == TestDatabase.H2) {
             return new JdbcTemplate(pool).queryForList("SELECT name FROM dispatch_workers", String.class);
         }
-        String guide = Files.readString(Path.of("docs/store.md"));
+        String guide = Files.readString(Path.of("docs/library/store.md"));
         String sql = guide.split("```sql\n", -1)[1].split("```", -1)[0].replace("'devices'", "'sites'");
         return new JdbcTemplate(pool)
                 .query(

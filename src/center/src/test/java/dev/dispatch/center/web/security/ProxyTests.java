@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
-/** A center behind a real nginx, with the recipe of docs/center/proxies.md and with mistakes in it. */
+/** A center behind a real nginx, with the recipe of docs/center/security.md and with mistakes in it. */
 @EnabledIf(
         value = "dev.dispatch.center.web.security.Nginx#isInstalled",
         disabledReason = "Needs nginx, such as Debian's package")
@@ -104,7 +104,7 @@ class ProxyTests extends LoginCenterTest {
     void startNginx() throws IOException, InterruptedException {
         warnings.start();
         log.addAppender(warnings);
-        Matcher recipe = RECIPE.matcher(Files.readString(Path.of("docs/center/proxies.md")));
+        Matcher recipe = RECIPE.matcher(Files.readString(Path.of("docs/center/security.md")));
         assertThat(recipe.find()).isTrue();
         nginx = new Nginx(Arrays.stream(Variant.values())
                 .map(variant -> variant.of(recipe.group(1), port))
