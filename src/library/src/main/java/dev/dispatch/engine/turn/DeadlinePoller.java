@@ -18,13 +18,8 @@ final class DeadlinePoller {
     private static final long MIN_PAUSE_MILLIS = 100;
     private static final long MAX_PAUSE_MILLIS = 10_000;
 
-    /**
-     * The sweeps of many kinds can overload the partition threads. So the pause after a sweep is a multiple of its duration, up to a
-     * limit.
-     */
-    private static final int PAUSE_PER_DURATION = 10;
-
-    private static final long MAX_OVERLOAD_MILLIS = 2_000;
+    /** How long a sweep waits for the answer to the last one. Otherwise the sweeps of many kinds could pile up, and fill the heap. */
+    private static final long ANSWER_TIMEOUT_MILLIS = 2_000;
 
     private final KindRosters rosters;
     private final InstantSource clock;
@@ -34,7 +29,7 @@ final class DeadlinePoller {
     private Set<Integer> swept = Set.of();
     private long sweptAt;
     private long pause = MIN_PAUSE_MILLIS;
-    private long overloadPause;
+    private boolean awaitsAnswer;
 
     /** {@code loop} runs a task in the thread of the loop. */
     DeadlinePoller(KindRosters rosters, InstantSource clock, Executor loop, ErrorHandler failures) {
@@ -49,7 +44,7 @@ final class DeadlinePoller {
     }
 
     long millisUntilNext(long now) {
-        return Math.max(pause, overloadPause) - Math.abs(now - sweptAt);
+        return Math.max(pause, awaitsAnswer ? ANSWER_TIMEOUT_MILLIS : 0) - Math.abs(now - sweptAt);
     }
 
     /** Begins a sweep if one is due, or if the set of own rosters has changed. A roster that is not loaded has no report. */
@@ -60,25 +55,22 @@ final class DeadlinePoller {
         swept = own;
         sweptAt = now;
         pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);
-        overloadPause = MAX_OVERLOAD_MILLIS; // until the answer
+        awaitsAnswer = true;
         rosters.sweep(own)
                 .whenCompleteAsync(
-                        (reports, failure) -> {
-                            long took = clock.millis() - now;
-                            loop.execute(() -> {
-                                if (failure != null) {
-                                    resetBackoff();
-                                    failures.handleError(failure);
-                                    return;
-                                }
-                                overloadPause = Math.min(MAX_OVERLOAD_MILLIS, PAUSE_PER_DURATION * took);
-                                if (reports.size() < own.size()
-                                        || !reports.values().stream().allMatch(SweepReport::atHome)) {
-                                    resetBackoff();
-                                }
-                                reported.accept(reports);
-                            });
-                        },
+                        (reports, failure) -> loop.execute(() -> {
+                            if (failure != null) {
+                                resetBackoff();
+                                failures.handleError(failure);
+                                return;
+                            }
+                            awaitsAnswer = false;
+                            if (reports.size() < own.size()
+                                    || !reports.values().stream().allMatch(SweepReport::atHome)) {
+                                resetBackoff();
+                            }
+                            reported.accept(reports);
+                        }),
                         Runnable::run);
     }
 }

@@ -13,8 +13,6 @@ final class ExchangeRounds {
     /** At least this many rounds fit into the shortest recent pause of a worker. */
     private static final int ROUNDS_PER_PAUSE = 16;
 
-    private static final long MAX_PIGGYBACK_MILLIS = 200;
-
     private static final long WINDOW_MILLIS = 1_000;
 
     private static final class Window {
@@ -64,11 +62,6 @@ final class ExchangeRounds {
     /** The earliest time of the next round. */
     long nextRoundAt() {
         return roundAt + spacing();
-    }
-
-    /** How long a result may wait for an exchange that a later turn needs anyway. */
-    long piggybackMillis() {
-        return Math.min(MAX_PIGGYBACK_MILLIS, 3 * spacing());
     }
 
     private long spacing() {

@@ -5,15 +5,9 @@ import dev.dispatch.grid.roster.Roster;
 
 /** What this instance knows about the due turns of one roster, from its answers, announcements and sweeps. Not thread-safe. */
 final class RosterForecast {
-    private static final int MIN_REQUEST = 8;
-
     private boolean isLoaded;
     private long nextTurnAt = Roster.NEVER;
     private boolean hasSuspect;
-    private boolean hasBacklog;
-
-    /** The size of the last answer that had any turns. */
-    private int lastBatch;
 
     /** The earliest deadline that the roster has announced since the last exchange began. An announcement can overtake the answer. */
     private long announcedAt = Roster.NEVER;
@@ -33,12 +27,8 @@ final class RosterForecast {
         return hasSuspect;
     }
 
-    /** How many turns to ask for. The request reserves capacity until its answer, so a needlessly large one would delay other rosters. */
-    int turnsToRequest() {
-        if (!isLoaded) {
-            return 0; // such a roster could not fence an exchange that has timed out, and arrives after the load
-        }
-        return hasBacklog ? Integer.MAX_VALUE : MIN_REQUEST + 2 * lastBatch;
+    boolean isLoaded() {
+        return isLoaded;
     }
 
     /** How long the oldest due turn has waited in the roster, in milliseconds. Must be called about once a second. */
@@ -61,12 +51,10 @@ final class RosterForecast {
         announcedAt = Roster.NEVER;
     }
 
-    void onAnswer(Exchange.Answer answer, int takenTurns, long sentAt) {
+    void onAnswer(Exchange.Answer answer) {
         isLoaded |= answer.isAtHome();
         nextTurnAt = Math.min(answer.nextTurnAt(), announcedAt);
         hasSuspect = answer.hasSuspect();
-        hasBacklog = answer.nextTurnAt() <= sentAt;
-        lastBatch = takenTurns == 0 ? lastBatch : takenTurns;
         waitingSince = answer.waitingSince();
         unansweredSince = Roster.NEVER;
     }

@@ -17,12 +17,6 @@ import org.jspecify.annotations.Nullable;
  * answer. One exchange is in flight at a time. Only the thread of the {@link TurnLoop} calls it.
  */
 final class RosterLink {
-    /** How long a result may wait for the other running turns of its roster, to share an exchange with them. */
-    private static final long LINGER_MILLIS = 20;
-
-    /** How long the news of a roster may wait while this instance has no capacity for turns. */
-    private static final long NEWS_MILLIS = 100;
-
     private static final long MIN_TIMEOUT_MILLIS = 1_000;
     private static final long MAX_TIMEOUT_MILLIS = 30_000;
 
@@ -119,15 +113,11 @@ final class RosterLink {
         return Math.max(forecast.sampleLongestWait(isOwn, now), attempts.longestWait(now));
     }
 
-    /** Buffers the result of a turn for an exchange; see {@link ExchangeRounds#piggybackMillis}. */
-    void addResult(RunningTurn<?> turn, long now, long piggybackMillis) {
+    /** Buffers the result of a turn for the next round. An urgent result does not wait. */
+    void addResult(RunningTurn<?> turn, long dueAt) {
         attempts.remove(turn);
-        TurnResult result = turn.result();
-        long untilNextFetch = hasDueTurns(now + piggybackMillis) ? nextTurnAt() - now : 0;
-        long wait = Math.max(untilNextFetch, attempts.isEmpty() ? 0 : LINGER_MILLIS);
-        long nextTurnOfWorker = Math.max(now, result.next().at());
-        deliverAt = Math.min(deliverAt, Math.min(now + wait, nextTurnOfWorker));
-        undelivered.add(result);
+        deliverAt = Math.min(deliverAt, dueAt);
+        undelivered.add(turn.result());
         needsSync |= turn.isUrgent();
     }
 
@@ -200,7 +190,7 @@ final class RosterLink {
     /** Ends the exchange in flight. This instance runs the {@code taken} turns of the answer, and the next exchange gives the others back. */
     void completeExchange(Exchange.Answer answer, List<? extends RunningTurn<?>> taken, long now) {
         adaptTimeout(now);
-        forecast.onAnswer(answer, taken.size(), sentAt());
+        forecast.onAnswer(answer);
         inFlight = null;
         needsSync |= taken.size() < answer.due().size();
         needsSync |= attempts.revoke(answer.revoked());
@@ -245,12 +235,12 @@ final class RosterLink {
 
     /**
      * Notes that the roster has a message or news. They count as due in the last round, so the next exchange waits only for capacity. Without
-     * capacity, an exchange fetches the news a little later, so that not every send costs a useless exchange.
+     * capacity, the next round fetches the news.
      */
     void onExchangeNeeded(long tokenOfExchange, long lastRoundAt, long now) {
         if (tokenOfExchange == latestToken) {
             forecast.expectTurnAt(Math.min(lastRoundAt, now));
-            deliverAt = Math.min(deliverAt, now + NEWS_MILLIS);
+            deliverAt = Math.min(deliverAt, now);
         }
     }
 

@@ -97,13 +97,8 @@ final class RosterLinks {
         return byKey.values().stream().anyMatch(link -> link.hasDueTurns(time));
     }
 
-    /** How many rosters have turns that were due by this time. */
-    int countDue(long time) {
-        int count = 0;
-        for (RosterLink link : byKey.values()) {
-            count += link.hasDueTurns(time) ? 1 : 0;
-        }
-        return count;
+    int size() {
+        return byKey.size();
     }
 
     boolean runsSuspect() {

@@ -13,26 +13,22 @@ final class TurnExecutor {
     /** While turns wait for threads that can still be added, the number of threads grows at this interval. */
     private static final long GROW_MILLIS = 2;
 
-    /** The capacity is spread over this many exchanges, so that some turns run while others are still fetched. */
-    private static final int PARALLEL_EXCHANGES = 4;
-
     private final WorkerKind<?> kind;
     private final PoolLimit pools;
     private final @Nullable RateLimit<RunningTurn<?>> rate;
     private final TurnThreads threads;
 
-    /** For the two callbacks, see {@link TurnThreads}. */
+    /** For {@code wakeLoop}, see {@link TurnThreads}. */
     TurnExecutor(
             WorkerKind<?> kind,
             Executor executor,
             PoolLimit pools,
             @Nullable RateLimit<RunningTurn<?>> rate,
-            Runnable onIdleThread,
-            Runnable onUrgentResult) {
+            Runnable wakeLoop) {
         this.kind = kind;
         this.pools = pools;
         this.rate = rate;
-        this.threads = new TurnThreads(kind.settings().limit(), executor, pools, onIdleThread, onUrgentResult);
+        this.threads = new TurnThreads(kind.settings().limit(), executor, pools, wakeLoop);
     }
 
     void submit(List<? extends RunningTurn<?>> turns) {
@@ -83,18 +79,12 @@ final class TurnExecutor {
                 : Math.max(0, Math.min(room(links), rate.capacity() - links.requestedTurns()));
     }
 
-    /** The least capacity for which an exchange is worth its cost. */
-    int minBatch() {
-        return queueCapacity() / PARALLEL_EXCHANGES + 1;
-    }
-
     /**
-     * The most turns that one exchange may ask for, if this many rosters have due turns. These rosters share the threads. Otherwise a few would
-     * reserve them all, and the others would deliver their results without getting new turns.
+     * The most turns that one exchange may ask for. A request reserves capacity until its answer. So all rosters get equal shares, and a roster that
+     * answers late does not delay the others.
      */
-    int maxBatch(int dueRosters) {
-        return Math.max(queueCapacity() / PARALLEL_EXCHANGES, pools.limit() / Math.max(PARALLEL_EXCHANGES, dueRosters))
-                + 1;
+    int share(int rosters) {
+        return (pools.limit() + queueCapacity()) / Math.max(1, rosters) + 1;
     }
 
     /** With a rate, no turn may wait for a thread, because the queue could become a burst. */

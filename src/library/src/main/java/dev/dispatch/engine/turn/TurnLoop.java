@@ -72,9 +72,6 @@ final class TurnLoop<S> {
     private long monitoredAt;
     private long exchangeFailedAt;
 
-    /** Whether an idle thread need not wake the loop, because the next step comes soon and no due turn waits for a thread. */
-    private volatile boolean stepsSoon;
-
     private volatile boolean isIdle;
     private volatile boolean haveTurnsEnded;
 
@@ -112,14 +109,8 @@ final class TurnLoop<S> {
         this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), clock, events, errors));
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
-        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, this::onIdleThread, events::wake);
+        this.executor = new TurnExecutor(kind, threads, poolLimit, rate, events::wake);
         this.unrecorded = new UnrecordedTurns(kind.name(), executor, client.nanoTime());
-    }
-
-    private void onIdleThread() {
-        if (!stepsSoon) {
-            events.wake();
-        }
     }
 
     /** Does all that is due, and returns how long the loop may sleep, in milliseconds. */
@@ -130,7 +121,6 @@ final class TurnLoop<S> {
             cancelQueued();
         }
         hasStepFailed = true;
-        stepsSoon = false;
         events.runTasks();
         long now = clock.millis();
         collectResults(now);
@@ -180,35 +170,29 @@ final class TurnLoop<S> {
         return Math.abs(now - exchangeFailedAt) < (isPending ? PENDING_RETRY_MILLIS : RECHECK_MILLIS);
     }
 
-    /** Returns the milliseconds until the next exchange is due. */
+    /**
+     * Sends an exchange to each roster whose results or turns were due in the last round. The earliest deadline goes first, and no exchange asks for
+     * more than its roster's share of the capacity. Returns the milliseconds until the next exchange is due.
+     */
     private long sendDueExchanges(long now) {
         long dueBy = isDraining ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
         boolean takesTurns = hasBean && !isDraining && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
-        int maxBatch = executor.maxBatch(links.countDue(dueBy));
-        boolean hasBacklog = false;
-        boolean hasTurns = false;
+        int share = executor.share(links.size());
         for (RosterLink link : links.byDeadline()) {
-            if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity >= executor.minBatch())) {
-                send(link, requestTurns(link, Math.min(capacity, maxBatch)), now);
+            if (link.mustDeliver(dueBy) || (link.canFetch(dueBy) && capacity > 0)) {
+                send(link, requestTurns(link, Math.min(capacity, share)), now);
                 capacity -= link.requestedTurns();
             }
-            hasBacklog |= link.canFetch(dueBy);
-            hasTurns |= link.turnCount() > 0;
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
-
-        // While turns run, the next round will probably have results to deliver
-        long nextRound = isDraining ? now : rounds.nextRoundAt();
-        boolean awaitsRound = hasTurns && nextRound > now;
-        long next = awaitsRound ? nextRound : Math.max(links.nextExchangeAfter(dueBy), nextRound);
-        long pause = Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
-        stepsSoon = !hasBacklog && (pause <= RECHECK_MILLIS || awaitsRound);
-        return pause;
+        long next = Math.max(links.nextExchangeAfter(dueBy), isDraining ? now : rounds.nextRoundAt());
+        return Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
     }
 
     private Exchange.Request requestTurns(RosterLink link, int capacity) {
-        int limit = Math.min(capacity, link.forecast.turnsToRequest());
+        // A roster that is not loaded could not fence an exchange that has timed out, and arrives after the load
+        int limit = link.forecast.isLoaded() ? capacity : 0;
         // Workers that are suspected of crashing instances run one at a time, so that the next crash shows the culprit
         boolean takesSuspect = link.forecast.hasSuspect() && !links.runsSuspect();
         boolean isStoreReachable = committer != null && committer.outage() == null;
@@ -288,12 +272,10 @@ final class TurnLoop<S> {
             boolean hasFailed = turn.hasFailedUnexpectedly();
             if (hasFailed && isStopping && !isDraining) {
                 link.giveBackAfterMove(turn);
-            } else if (!isDraining) {
-                link.addResult(turn, rounds.earliestDeadline(now), rounds.piggybackMillis());
-            } else if (hasFailed) {
+            } else if (hasFailed && isDraining) {
                 link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
             } else {
-                link.addResult(turn, now, 0);
+                link.addResult(turn, isDraining ? now : rounds.earliestDeadline(now));
             }
             metrics.count(turn, now);
             if (!turn.isMessage()) {

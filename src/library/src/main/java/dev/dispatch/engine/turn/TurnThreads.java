@@ -40,8 +40,7 @@ final class TurnThreads {
     private final int limit;
     private final Executor threads;
     private final PoolLimit pools;
-    private final Runnable onIdle;
-    private final Runnable onUrgentResult;
+    private final Runnable wakeLoop;
     private double nanosPerTurn = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** Begins small, so the first guess and the slow first turns soon stop counting. Otherwise a new instance would fetch tiny batches for seconds. */
@@ -49,13 +48,12 @@ final class TurnThreads {
 
     private long endedAt;
 
-    /** {@code onIdle} is called when a thread has no more turns, and {@code onUrgentResult} after each {@linkplain RunningTurn#isUrgent urgent} result. */
-    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable onIdle, Runnable onUrgentResult) {
+    /** {@code wakeLoop} is called when a thread has no more turns, and after each {@linkplain RunningTurn#isUrgent urgent} result. */
+    TurnThreads(int limit, Executor threads, PoolLimit pools, Runnable wakeLoop) {
         this.pools = pools;
         this.limit = limit;
         this.threads = threads;
-        this.onIdle = onIdle;
-        this.onUrgentResult = onUrgentResult;
+        this.wakeLoop = wakeLoop;
     }
 
     void add(Collection<? extends RunningTurn<?>> turns) {
@@ -128,7 +126,7 @@ final class TurnThreads {
                 if (run(turn)) {
                     ended.add(turn);
                     if (turn.isUrgent()) {
-                        onUrgentResult.run();
+                        wakeLoop.run();
                     }
                 }
             }
@@ -137,7 +135,7 @@ final class TurnThreads {
                 turn.control.abandon();
             }
             busy.decrementAndGet();
-            onIdle.run();
+            wakeLoop.run();
         }
     }
 }

@@ -403,7 +403,7 @@ class TurnLoopTests {
     @Test
     void loadedRosterIsAskedForTurns() {
         assertThat(requestAfter(LOADED))
-                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 8, false, false, false, false));
+                .isEqualTo(new Exchange.Request(Set.of(PROCESS), false, 256, false, false, false, false));
     }
 
     @Test

@@ -8,7 +8,14 @@ import java.util.OptionalLong;
 
 /**
  * Slows the relay down for workers that take few or none of their rows: the mailbox is full, a row is damaged, or the store rejects the
- * worker, so that no save deletes its applied rows. Times are in milliseconds. Not thread-safe.
+ * worker, so that no save deletes its applied rows. Two rules apply to such a worker:
+ *
+ * <ul>
+ *   <li>It gets twice as many rows as it took in its last try.
+ *   <li>It waits as long as it has made no progress, up to a second.
+ * </ul>
+ *
+ * <p>Times are in milliseconds. Not thread-safe.
  */
 public final class WorkerBackoff {
 
@@ -64,21 +71,24 @@ public final class WorkerBackoff {
     /** Records what a worker has done with its rows. */
     void record(WorkerId worker, WorkerRows rows, int maxMessages, long now) {
         Try last = tries.remove(worker);
-        PendingRow waiting = rows.waiting();
-        boolean isLimited = waiting != null || rows.done() >= (last == null ? OutboxRelay.PAGE : last.quota());
+        boolean isLimited = rows.waiting() != null || rows.done() >= (last == null ? OutboxRelay.PAGE : last.quota());
         if ((rows.hasProgressed() && !isLimited) || isFull()) {
             return;
         }
         long since = rows.hasProgressed() || last == null || last.firstId() != rows.firstId() ? now : last.since();
+        int quota = isLimited ? Math.max(MIN_QUOTA, Math.min(OutboxRelay.PAGE, 2 * rows.done())) : OutboxRelay.PAGE;
+        tries.put(worker, new Try(rows.firstId(), since, now, pause(rows, maxMessages, now - since), quota));
+    }
+
+    private static long pause(WorkerRows rows, int maxMessages, long withoutProgress) {
+        PendingRow waiting = rows.waiting();
         // A small mailbox is soon empty again
         long shortest = rows.waitsForMailbox()
                 ? Math.max(OutboxRelay.SAVE_MILLIS, Math.min(RETRY_MILLIS, maxMessages / 5))
                 : RETRY_MILLIS;
         // A put holds its worker, whose turns must not wait long
         long longest = waiting != null && waiting.is(OutboxRow.Operation.PUT) ? RETRY_MILLIS : OutboxRelay.POLL_MILLIS;
-        int quota = isLimited ? Math.max(MIN_QUOTA, Math.min(OutboxRelay.PAGE, 2 * rows.done())) : OutboxRelay.PAGE;
-        tries.put(
-                worker, new Try(rows.firstId(), since, now, Math.max(shortest, Math.min(longest, now - since)), quota));
+        return Math.max(shortest, Math.min(longest, withoutProgress));
     }
 
     /** Forgets the workers that were due in a pass but had no rows. Returns the pause until the next pass; empty if no worker needs one. */
