@@ -31,7 +31,7 @@ enum PlantedBug {
     /** Save: a commit does not check the stored mark. */
     SAVE_IGNORES_MARK(Invariant.STORED_STATE_STAYS, FaultScript.LATE_COMMITS, 1),
     /** Save: a commit checks the mark, but not the epoch. So a former owner can commit after the new owner has compared its roster. */
-    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 3),
+    SAVE_IGNORES_EPOCH(Invariant.COMPARED_ROSTER_STAYS_CURRENT, FaultScript.COMMIT_AFTER_TAKEOVER, 1),
     /** Compare: a roster stays although it has not passed through the stored mark. */
     COMPARE_KEEPS_STALE_ROSTER(Invariant.STORE_CATCHES_UP, FaultScript.STALE_BACKUP_TAKES_OVER, 1),
     /** Calls: a call returns before the store has it. */
@@ -47,7 +47,7 @@ enum PlantedBug {
     /** Member list: a side with less than half never gets the list. */
     LIST_NEEDS_HALF(Invariant.CLUSTER_RECOVERS, FaultScript.SPLIT_OF_ALL, 1),
     /** Join: an instance that rejoins brings its rosters along. */
-    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 11),
+    JOIN_KEEPS_ROSTERS(Invariant.COMMITTED_TURN_STAYS, FaultScript.FREEZE, 4),
     /** A database that went back: its rosters are loaded. */
     RESTORED_DATABASE_WINS(Invariant.ACKNOWLEDGED_CHANGE_STAYS, FaultScript.DATABASE_GOES_BACK, 1),
     /** Slow is not away: all statements of a save count as one silence. */
@@ -67,14 +67,14 @@ enum PlantedBug {
     /** A result is committed although another attempt has begun since. */
     COMMIT_WITHOUT_TOKEN(Invariant.RETRY_KEEPS_ITS_ID, FaultScript.REPEATED_EXCHANGES, 1),
     /** An update replaces a state that has changed since the caller read it. */
-    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 1),
+    UPDATE_IGNORES_REVISION(Invariant.COMMIT_FOLLOWS_ITS_STATE, FaultScript.VERY_LATE_CALLS, 3),
     /** A row of the outbox is deleted, although its save is refused. */
-    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 1),
+    DELETE_BEFORE_SAVE(Invariant.OUTBOX_ROW_TAKES_EFFECT, FaultScript.REFUSED_SAVE_OF_OUTBOX, 3),
     /** The effect of a row is saved, and the row stays. */
     RECEIPT_IS_LOST(Invariant.OUTBOX_ROW_TAKES_EFFECT_ONCE, FaultScript.LATE_COMMITS, 2),
 
     /** A roster forgets that it has accepted a send, and accepts a late copy too. */
-    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 40),
+    SEND_IS_FORGOTTEN(Invariant.MESSAGE_TAKES_EFFECT_ONCE, FaultScript.LATE_MESSAGES, 64),
 
     /** A roster forgets that it has refused a send, and accepts a late copy. */
     REFUSAL_IS_FORGOTTEN(Invariant.REFUSED_MESSAGE_HAS_NO_EFFECT, FaultScript.LATE_MESSAGES, 10),
@@ -83,7 +83,7 @@ enum PlantedBug {
     SEND_IGNORES_LIMIT(Invariant.MAILBOX_IS_BOUNDED, FaultScript.SENDERS_NEVER_PAUSE, 1),
 
     /** A backup decides for itself whether a mailbox has room. */
-    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 2),
+    BACKUP_CHECKS_LIMIT(Invariant.BACKUP_KEEPS_ACCEPTED_MESSAGE, FaultScript.STALE_MAILBOX_TAKES_OVER, 1),
 
     /** A save deletes a message that has become a dead letter. */
     DEAD_LETTER_IS_DELETED(Invariant.MESSAGE_TAKES_EFFECT, FaultScript.LATE_MESSAGES, 1),
