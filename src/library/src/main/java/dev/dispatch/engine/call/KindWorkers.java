@@ -19,7 +19,11 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe. */
+/**
+ * The implementation of {@link Workers} for one kind. It passes each call to the class that does that job. Thread-safe.
+ *
+ * <p>With a store, a change then goes through {@code DurableCallClient} and {@code CallDelivery} to {@code Call}, which runs at the owner.
+ */
 public class KindWorkers<S> implements Workers<S> {
 
     private final RollbackWarnings rollbacks;

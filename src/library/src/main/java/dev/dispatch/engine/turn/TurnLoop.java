@@ -61,8 +61,8 @@ final class TurnLoop<S> {
     private boolean hasBean;
     private boolean isApplicationReady;
     private boolean isStopping;
-    private boolean isDraining;
-    private boolean hasDrainTimedOut;
+    private boolean isEndingTurns;
+    private boolean hasStopTimedOut;
     private boolean hasStepFailed;
 
     /** Each attempt has a fencing token, by which its roster recognizes the result. */
@@ -138,7 +138,7 @@ final class TurnLoop<S> {
         monitor(now);
         long pause = sendDueExchanges(now);
         isIdle = links.isEmpty();
-        haveTurnsEnded = isDraining && links.areIdle();
+        haveTurnsEnded = isEndingTurns && links.areIdle();
         if (Math.abs(now - activeAt) < 2 * MONITOR_MILLIS) { // a last update of the metrics sees that nothing runs
             pause = Math.min(pause, MONITOR_MILLIS - Math.abs(now - monitoredAt));
         }
@@ -153,7 +153,7 @@ final class TurnLoop<S> {
         links.refreshLocally();
         monitor(now);
         boolean canDeliver = client.gate().hasEnoughInstances();
-        if (isDraining && !cluster.permit().isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
+        if (isEndingTurns && !cluster.permit().isGranted() && canDeliver && !hasExchangeJustFailed(now)) {
             links.forEach(link -> {
                 if (link.mustDeliver(now)) {
                     send(link, null, now);
@@ -161,7 +161,7 @@ final class TurnLoop<S> {
             });
         }
         haveTurnsEnded |=
-                isDraining && cluster.permit().isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
+                isEndingTurns && cluster.permit().isDenied() && (canDeliver ? links.areIdle() : links.turnCount() == 0);
         return RECHECK_MILLIS;
     }
 
@@ -175,8 +175,8 @@ final class TurnLoop<S> {
      * more than its roster's share of the capacity. Returns the milliseconds until the next exchange is due.
      */
     private long sendDueExchanges(long now) {
-        long dueBy = isDraining ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
-        boolean takesTurns = hasBean && !isDraining && !cluster.isSuspended();
+        long dueBy = isEndingTurns ? now : rounds.advance(links.nextExchangeAfter(rounds.lastRoundAt()), now);
+        boolean takesTurns = hasBean && !isEndingTurns && !cluster.isSuspended();
         int capacity = takesTurns ? executor.capacity(links) : 0;
         int share = executor.share(links.size());
         for (RosterLink link : links.byDeadline()) {
@@ -186,7 +186,7 @@ final class TurnLoop<S> {
             }
             activeAt = !link.isIdle() || link.hasDueTurns(now) ? now : activeAt;
         }
-        long next = Math.max(links.nextExchangeAfter(dueBy), isDraining ? now : rounds.nextRoundAt());
+        long next = Math.max(links.nextExchangeAfter(dueBy), isEndingTurns ? now : rounds.nextRoundAt());
         return Math.min(next - now, executor.reserveRate(links, dueBy, takesTurns));
     }
 
@@ -211,7 +211,7 @@ final class TurnLoop<S> {
         Instances instances = client.instances();
         Placement here = new Placement(instances.self().id(), instances.self().name(), Instant.ofEpochMilli(now));
         Exchange exchange = link.beginExchange(
-                here, instances, request, nextToken, cluster.permit().since(), hasDrainTimedOut);
+                here, instances, request, nextToken, cluster.permit().since(), hasStopTimedOut);
         nextToken += (request == null ? 0 : request.limit()) + 1;
         client.rosters()
                 .exchange(link.key, exchange, watcher(link, exchange.firstToken()))
@@ -228,7 +228,7 @@ final class TurnLoop<S> {
             return; // a newer exchange has replaced it
         }
         Permit permit = client.gate().permit();
-        boolean isLastDelivery = isDraining && permit.isDenied();
+        boolean isLastDelivery = isEndingTurns && permit.isDenied();
         if (!permit.isGrantedSince(exchange.epoch()) && !isLastDelivery) {
             retryExchangeLater(link); // an instance was lost, so a backup that lacks this exchange may take over
         } else if (failure != null) {
@@ -246,7 +246,7 @@ final class TurnLoop<S> {
 
     private void startTurns(RosterLink link, Exchange.Answer answer) {
         List<RunningTurn<S>> turns = new ArrayList<>();
-        if (!isDraining && link.isOwn()) {
+        if (!isEndingTurns && link.isOwn()) {
             answer.due()
                     .forEach(worker -> turns.add(new RunningTurn<>(
                             kind, link.key, worker, link.attempts.withdrawn, keys, clock, client.nanoTime())));
@@ -270,12 +270,12 @@ final class TurnLoop<S> {
             turn.control.abandon(); // matters only if an error keeps the link from taking the result
             RosterLink link = links.of(turn);
             boolean hasFailed = turn.hasFailedUnexpectedly();
-            if (hasFailed && isStopping && !isDraining) {
+            if (hasFailed && isStopping && !isEndingTurns) {
                 link.giveBackAfterMove(turn);
-            } else if (hasFailed && isDraining) {
+            } else if (hasFailed && isEndingTurns) {
                 link.giveBack(turn); // the stop may have caused the failure, so another instance retries at once
             } else {
-                link.addResult(turn, isDraining ? now : rounds.earliestDeadline(now));
+                link.addResult(turn, isEndingTurns ? now : rounds.earliestDeadline(now));
             }
             metrics.count(turn, now);
             if (!turn.isMessage()) {
@@ -322,7 +322,7 @@ final class TurnLoop<S> {
 
     /** Says what may delay due turns; null if nothing is known, or if the delay is intended. */
     private @Nullable String describeBottleneck() {
-        if (!isApplicationReady || isDraining || cluster.permit().isDenied()) {
+        if (!isApplicationReady || isEndingTurns || cluster.permit().isDenied()) {
             return null;
         }
         return client.gate().hasEnoughInstances()
@@ -361,9 +361,9 @@ final class TurnLoop<S> {
         events.execute(() -> {
             hasBean = true;
             isApplicationReady = false;
-            isStopping = hasDrainTimedOut; // an interrupted turn may still fail
+            isStopping = hasStopTimedOut; // an interrupted turn may still fail
 
-            isDraining = false;
+            isEndingTurns = false;
             haveTurnsEnded = false;
         });
     }
@@ -382,7 +382,7 @@ final class TurnLoop<S> {
 
     void endTurns() {
         events.execute(() -> {
-            isDraining = true;
+            isEndingTurns = true;
             links.forEach(RosterLink::flush);
             cancelQueued();
         });
@@ -390,7 +390,7 @@ final class TurnLoop<S> {
 
     void interruptTurns() {
         events.execute(() -> {
-            hasDrainTimedOut = true; // the rosters learn it, so a turn that ignores its interrupt counts as no crash
+            hasStopTimedOut = true; // the rosters learn it, so a turn that ignores its interrupt counts as no crash
             interrupt("Interrupted, as its instance stopped");
         });
     }
