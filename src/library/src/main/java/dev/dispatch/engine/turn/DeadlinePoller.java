@@ -2,7 +2,6 @@ package dev.dispatch.engine.turn;
 
 import dev.dispatch.engine.cluster.KindRosters;
 import dev.dispatch.grid.registry.RosterQuery.SweepReport;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -22,7 +21,6 @@ final class DeadlinePoller {
     private static final long ANSWER_TIMEOUT_MILLIS = 2_000;
 
     private final KindRosters rosters;
-    private final InstantSource clock;
     private final Executor loop;
     private final ErrorHandler failures;
 
@@ -32,9 +30,8 @@ final class DeadlinePoller {
     private boolean awaitsAnswer;
 
     /** {@code loop} runs a task in the thread of the loop. */
-    DeadlinePoller(KindRosters rosters, InstantSource clock, Executor loop, ErrorHandler failures) {
+    DeadlinePoller(KindRosters rosters, Executor loop, ErrorHandler failures) {
         this.rosters = rosters;
-        this.clock = clock;
         this.loop = loop;
         this.failures = failures;
     }

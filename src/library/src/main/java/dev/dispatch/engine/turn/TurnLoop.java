@@ -106,7 +106,7 @@ final class TurnLoop<S> {
         // Far from the tokens of other processes
         this.nextToken = client.instances().process().getMostSignificantBits() >>> 2;
         this.events = new Loop("workers-" + kind.name(), () -> BatchScope.call(this::step), RECHECK_MILLIS, errors);
-        this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), clock, events, errors));
+        this.links = new RosterLinks(client.rosters(), new DeadlinePoller(client.rosters(), events, errors));
         this.cluster = new ClusterTracker(client, links, this::interrupt);
         PoolLimit poolLimit = new PoolLimit(pools, kind.settings().limit(), clock);
         this.executor = new TurnExecutor(kind, threads, poolLimit, rate, events::wake);
@@ -362,7 +362,6 @@ final class TurnLoop<S> {
             hasBean = true;
             isApplicationReady = false;
             isStopping = hasStopTimedOut; // an interrupted turn may still fail
-
             isEndingTurns = false;
             haveTurnsEnded = false;
         });
