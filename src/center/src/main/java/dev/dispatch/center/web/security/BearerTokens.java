@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
+import org.springframework.security.core.GrantedAuthority;
 import org.springframework.security.core.authority.AuthorityUtils;
 import org.springframework.security.oauth2.core.DefaultOAuth2AuthenticatedPrincipal;
 import org.springframework.security.oauth2.core.OAuth2AuthenticatedPrincipal;
@@ -25,8 +28,10 @@ import org.springframework.security.oauth2.server.resource.web.BearerTokenResolv
  * @param monitoring the token that grants the {@link Role#MONITOR}
  * @param provider verifies the tokens of an identity provider
  * @param rolesClaim the claim that has the role in these
+ * @param isMonitoringOpen whether everybody is a monitor, and so also a user whose token has no role
  */
-record BearerTokens(@Nullable String monitoring, @Nullable JwtDecoder provider, String rolesClaim)
+record BearerTokens(
+        @Nullable String monitoring, @Nullable JwtDecoder provider, String rolesClaim, boolean isMonitoringOpen)
         implements BearerTokenResolver, OpaqueTokenIntrospector {
     private static final String BEARER = "Bearer ";
 
@@ -55,8 +60,11 @@ record BearerTokens(@Nullable String monitoring, @Nullable JwtDecoder provider, 
         try {
             Jwt jwt = provider.decode(token);
             String name = Objects.requireNonNullElse(jwt.getSubject(), "somebody");
-            return new DefaultOAuth2AuthenticatedPrincipal(
-                    name + " (token)", jwt.getClaims(), Role.in(jwt.getClaims(), rolesClaim));
+            List<GrantedAuthority> roles = new ArrayList<>(Role.in(jwt.getClaims(), rolesClaim));
+            if (isMonitoringOpen) {
+                roles.addAll(AuthorityUtils.createAuthorityList(Role.MONITOR.authority()));
+            }
+            return new DefaultOAuth2AuthenticatedPrincipal(name + " (token)", jwt.getClaims(), roles);
         } catch (JwtException | JwtDecoderInitializationException e) { // also if the provider does not answer
             throw new BadOpaqueTokenException(String.valueOf(e.getMessage()), e);
         }

@@ -103,7 +103,10 @@ class SecurityConfiguration {
                     "SPRING_SECURITY_OAUTH2_RESOURCESERVER_JWT_AUDIENCES is not set: tokens for other programs would be accepted");
         }
         this.tokens = new BearerTokens(
-                settings.monitoring().token(), decoder, settings.oidc().rolesClaim());
+                settings.monitoring().token(),
+                decoder,
+                settings.oidc().rolesClaim(),
+                settings.monitoring().open());
         this.logins = logins;
         this.throttle = new LoginThrottle(meters, tokens);
         this.origins = new HostAndOriginFilter(hosts, centers, csrfTokens, settings);
@@ -134,8 +137,7 @@ class SecurityConfiguration {
     }
 
     /**
-     * Accepts the login of a browser for reads: other sites cannot see the answer. If monitoring is open, everybody else is a monitor. Spring
-     * adds these authorities to those of a bearer token, so a user whose token has no role is a monitor too.
+     * Accepts the login of a browser for reads: other sites cannot see the answer. If monitoring is open, everybody else is a monitor.
      */
     private void identifyReader(ServletRequest request, ServletResponse response, FilterChain chain)
             throws IOException, ServletException {

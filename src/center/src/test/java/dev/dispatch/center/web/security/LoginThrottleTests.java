@@ -16,7 +16,7 @@ import org.springframework.security.web.authentication.WebAuthenticationDetails;
 
 class LoginThrottleTests {
     private final LoginThrottle throttle =
-            new LoginThrottle(new SimpleMeterRegistry(), new BearerTokens(null, null, "roles"));
+            new LoginThrottle(new SimpleMeterRegistry(), new BearerTokens(null, null, "roles", false));
 
     @Test
     void guessesOfAllAddressesCountEvenWithATokenBesideTheForm() throws ServletException, IOException {
