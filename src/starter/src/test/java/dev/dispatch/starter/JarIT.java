@@ -84,6 +84,7 @@ class JarIT {
                                 SettingNames.of(DispatchProperties.class).stream(),
                                 Stream.of(
                                         "enabled",
+                                        "caller-only",
                                         "recurring-kind",
                                         "web.enabled",
                                         "web.path",

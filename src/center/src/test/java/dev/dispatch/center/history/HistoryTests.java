@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 @Slow
@@ -93,6 +94,9 @@ class HistoryTests extends SharedClusterTest {
         history.on(report(start + 23_000, 40, 150, 0, 0));
         history.on(report(start + 30_000, 40, 220, 0, 0));
         history.on(report(start + 37_000, 39, 290, 1, 5));
+        // The writes are asynchronous, and the first read is cached
+        await().until(() -> LongStream.range(window, window + 4)
+                .allMatch(each -> gotham.hazelcast().getMap(History.MAP).containsKey("Gotham " + each)));
         cluster.pass(Duration.ofSeconds(60));
 
         await().untilAsserted(() -> assertThat(history.latest().samples().get("Gotham"))
