@@ -63,6 +63,8 @@ public class HostApplication {
                         .setInstanceName("own");
                 config.getNetworkConfig().setPort(settings.getRequiredProperty("host.hazelcast.port", Integer.class));
                 config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
+                // Their MBeans appear after some seconds, so only a slow start would list them
+                config.getMetricsConfig().setEnabled(false);
                 Hazelcast.newHazelcastInstance(config);
             };
         }

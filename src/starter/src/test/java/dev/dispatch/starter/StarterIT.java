@@ -132,7 +132,7 @@ class StarterIT {
                 classPath(Host.CACHE_API, With.BUNDLE) + File.pathSeparator + classPath(Host.MINIMAL, With.CORE);
 
         Builds.compile(Path.of("src/grid/src/main/java"), oldest, classes);
-        Builds.compile(Path.of("src/library/src/main/java"), oldest, classes);
+        Builds.compile(Path.of("src/library/src/main/java"), classes + File.pathSeparator + oldest, classes);
     }
 
     @Test
