@@ -19,6 +19,12 @@ final class TurnSaveRate {
     /** A little less than the time between two reviews. */
     private static final long INTERVAL_MILLIS = CommitLoop.REVIEW_MILLIS - 100;
 
+    /**
+     * Below the rate, at most a quarter of a period's turns are deferred at once: that is when each worker takes two turns in a period. So
+     * this much credit catches up after a stall. With more, a busier instance would save all its workers twice in a period, for no gain.
+     */
+    private static final long MAX_CREDIT = WorkerRoster.SAVE_PERIOD_MILLIS / 3;
+
     private final CommitStatus status;
     private final LongSupplier nanoTime;
     private long decidedAt;
@@ -41,7 +47,7 @@ final class TurnSaveRate {
             return List.of();
         }
         decidedAt = nanoTime.getAsLong();
-        credit = Math.min(WorkerRoster.SAVE_PERIOD_MILLIS, credit + elapsed);
+        credit = Math.min(MAX_CREDIT, credit + elapsed);
         long cost = Math.max(
                 summaries.values().stream().mapToLong(SaveLog.Summary::deferred).sum(),
                 summaries.values().stream()

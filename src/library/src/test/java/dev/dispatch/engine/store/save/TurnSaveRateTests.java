@@ -19,6 +19,8 @@ class TurnSaveRateTests {
         "1000, 100, 60, false",
         "5000, 100, 12, true",
         "100, 60000, 10, true",
+        "7500, 100, 8, true",
+        "23000, 100, 0, true",
         "200000, 100, 0, true"
     })
     void busyWorkersAreSavedAsOftenAsTheRateAllows(
