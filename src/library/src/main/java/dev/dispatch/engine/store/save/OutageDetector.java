@@ -4,8 +4,9 @@ import dev.dispatch.grid.roster.CallTimes;
 import dev.dispatch.grid.settings.DispatchProperties.Acknowledge;
 import dev.dispatch.grid.sql.WaitListener;
 import dev.dispatch.grid.store.StoreStatus;
+import dev.dispatch.grid.time.Watchdog;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,10 +22,13 @@ import org.slf4j.event.Level;
 final class OutageDetector implements WaitListener {
 
     /**
-     * A wait also looks long if this process was frozen. So the first thread that finds a wait longer than this time only notes it. The store
-     * then has this time again, before it can count as silent.
+     * A wait that outlasts this time may have been a freeze of this process. So when a thread first finds its {@link Watchdog} expired, the
+     * store has this time again.
      */
-    private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
+    private static final Duration GRACE = Duration.ofMillis(750);
+
+    /** A wait gets its grace only once, because nobody renews the watchdog regularly. */
+    private static final Duration NEVER = Duration.ofNanos(Long.MAX_VALUE);
 
     /** Short silences are logged once in this period, because a program that blocks the store in one transaction does so in many. */
     private static final Duration SILENCE_WARNING_INTERVAL = Duration.ofMinutes(10);
@@ -39,13 +43,13 @@ final class OutageDetector implements WaitListener {
     private final String effect;
     private final String silenceMessage;
     private final LongSupplier nanoTime;
+    private final AtomicReference<Watchdog> watchdog = new AtomicReference<>(Watchdog.start(0, NEVER));
     private volatile @Nullable Thread loop;
     private volatile long waitingSince = NOT_WAITING;
     private volatile @Nullable String failureMessage;
 
     // Guarded by this
-    private long slowWaitSince = NOT_WAITING;
-    private long slowWaitNoticedAt;
+
     private long nextSilenceWarningAt;
     private boolean hasWarned;
     private boolean toleratesFailure;
@@ -68,7 +72,9 @@ final class OutageDetector implements WaitListener {
     @Override
     public void beginWait() {
         if (Thread.currentThread().equals(loop)) {
-            waitingSince = nanoTime.getAsLong();
+            long now = nanoTime.getAsLong();
+            watchdog.set(Watchdog.start(now, GRACE));
+            waitingSince = now;
         }
     }
 
@@ -131,17 +137,7 @@ final class OutageDetector implements WaitListener {
             return false;
         }
         long now = nanoTime.getAsLong();
-        return now - since > GRACE_NANOS
-                && now - noticeSlowWait(since, now) > GRACE_NANOS
-                && now - since > time.toNanos();
-    }
-
-    /** Returns when this wait was first noticed. */
-    private synchronized long noticeSlowWait(long since, long now) {
-        if (slowWaitSince != since) {
-            slowWaitSince = since;
-            slowWaitNoticedAt = now;
-        }
-        return slowWaitNoticedAt;
+        Watchdog present = watchdog.updateAndGet(last -> last.hasExpired(now) ? last.renew(now, NEVER) : last);
+        return now - since > time.toNanos() && now - present.wokeAt() > GRACE.toNanos();
     }
 }
