@@ -31,6 +31,9 @@ final class FaultyConnection {
     private volatile boolean isSaving;
     private volatile boolean isBroken;
 
+    /** Whether the commit was cut off the prepared statement, so that a fault can come between them. */
+    private volatile boolean owesCommit;
+
     enum Fault {
         /** The transaction keeps its locks, and commits after {@link FaultyConnection#resume}. */
         SUSPENDED,
@@ -79,13 +82,24 @@ final class FaultyConnection {
             };
         }
         String sql = arguments.length > 0 && arguments[0] instanceof String text ? text : "";
-        if (SAVE.matcher(sql).find()) {
-            isSaving = true;
-        } else if (isSaving && sql.equals("COMMIT")) {
+        isSaving |= SAVE.matcher(sql).find();
+        if (isSaving && sql.equals("COMMIT")) {
             isSaving = false;
             beforeCommit();
+        } else if (isSaving && sql.endsWith(";COMMIT")) {
+            isSaving = false;
+            owesCommit = !INJECTIONS.isEmpty();
+            arguments[0] = owesCommit ? sql.substring(0, sql.lastIndexOf(';')) : sql;
         }
+        boolean commits = owesCommit && method.getName().equals("execute");
+        owesCommit &= !commits;
         Object result = AopUtils.invokeJoinpointUsingReflection(target, method, arguments);
+        if (commits) {
+            beforeCommit();
+            try (Statement statement = connection.createStatement()) {
+                statement.execute("COMMIT");
+            }
+        }
         return result instanceof Statement && method.getReturnType().isInterface()
                 ? proxy(method.getReturnType(), result)
                 : result;

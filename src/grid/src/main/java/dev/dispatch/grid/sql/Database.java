@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -106,70 +105,65 @@ public class Database {
 
     /** Runs statements in a transaction that only reads. */
     public <T> T read(Function<JdbcTemplate, T> statements) {
-        return run(jdbc -> jdbc.execute("BEGIN"), checked(statements), result -> true, jdbc -> {});
+        return transact(jdbc -> {}, jdbc -> {
+            jdbc.execute("BEGIN");
+            return commit(jdbc, checked(statements).apply(jdbc));
+        });
     }
 
     /**
      * Runs queries that must take their order from an index, in a table that is often empty. If a vacuum has found only empty pages, PostgreSQL
-     * expects one row in a table of any size, and would sort all rows for each page. Preventing that costs three round trips.
+     * expects one row in a table of any size, and would sort all rows for each page.
      */
     public <T> T queryByIndex(Function<JdbcTemplate, T> queries) {
-        if (dialect() != Dialect.POSTGRESQL) {
-            return query(queries);
-        }
-        return read(jdbc -> {
-            jdbc.execute("SET LOCAL enable_sort = off; SET LOCAL idle_in_transaction_session_timeout = '30s'");
-            return queries.apply(jdbc);
-        });
+        return query(jdbc -> dialect().runWithoutSorting(jdbc, queries));
     }
 
     /** Runs statements in a transaction that writes, and commits it. */
     public <T> T write(Function<JdbcTemplate, T> statements) {
-        return run(
-                jdbc -> dialect().beginWrite(jdbc, timeout.duration()),
-                statements,
-                result -> true,
-                dialect()::endWrite);
+        return transact(dialect()::endWrite, jdbc -> {
+            dialect().beginWrite(jdbc, timeout.duration());
+            return commit(jdbc, statements.apply(jdbc));
+        });
     }
 
-    /**
-     * Runs a transaction with the short timeouts of a save. Commits if {@code commits} accepts the result, and rolls back
-     * otherwise. The statements must flush the pipeline.
-     */
-    public <T> T writeIf(Function<StatementPipeline, T> statements, Predicate<T> commits) {
-        Function<JdbcTemplate, T> transaction = jdbc -> {
+    /** Runs a transaction with the short timeouts of a save. It is rolled back unless the statements {@linkplain StatementPipeline#commit commit} it. */
+    public <T> T save(Function<StatementPipeline, T> statements) {
+        return transact(dialect()::endWrite, jdbc -> {
             StatementPipeline pipeline = new StatementPipeline(dialect(), jdbc);
             dialect().beginSave(pipeline);
-            return statements.apply(pipeline);
-        };
-        return run(jdbc -> {}, transaction, commits, dialect()::endWrite);
+            T result = statements.apply(pipeline);
+            if (!pipeline.hasCommitted()) {
+                pipeline.jdbc().execute("ROLLBACK");
+            }
+            return result;
+        });
+    }
+
+    private static <T> T commit(JdbcTemplate jdbc, T result) {
+        jdbc.execute("COMMIT");
+        return result;
     }
 
     /**
-     * Begins and ends the transaction by SQL statements. With {@code setAutoCommit(false)}, the driver of SQLite would begin the
+     * Runs a transaction that begins and ends by SQL statements. With {@code setAutoCommit(false)}, the driver of SQLite would begin the
      * next transaction at each commit, and other instances could not write until the connection is back in the pool.
      */
-    private <T> T run(
-            Consumer<JdbcTemplate> begin,
-            Function<JdbcTemplate, T> statements,
-            Predicate<T> commits,
-            Consumer<JdbcTemplate> end) {
+    private <T> T transact(Consumer<JdbcTemplate> restoreSession, Function<JdbcTemplate, T> transaction) {
         return withConnection(jdbc -> {
             T result;
             try {
-                begin.accept(jdbc);
-                result = statements.apply(jdbc);
-                jdbc.execute(commits.test(result) ? "COMMIT" : "ROLLBACK");
+                result = transaction.apply(jdbc);
             } catch (Throwable failure) {
                 try {
                     jdbc.execute("ROLLBACK");
-                    end.accept(jdbc);
+                    restoreSession.accept(jdbc);
                 } catch (RuntimeException e) {
                     failure.addSuppressed(e);
                 }
                 throw failure;
             }
-            end.accept(jdbc);
+            restoreSession.accept(jdbc);
             return result;
         });
     }

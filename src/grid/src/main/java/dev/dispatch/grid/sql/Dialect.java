@@ -3,6 +3,7 @@ package dev.dispatch.grid.sql;
 import dev.dispatch.grid.settings.Terms;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -73,13 +74,25 @@ public abstract class Dialect {
         return statements.apply(jdbc);
     }
 
-    /** Fails unless all settings in this expression are off. The alias lets a proxy route the query like those of our tables. */
+    /** Fails unless all settings in this expression are off. */
     static void requireWritable(JdbcTemplate jdbc, String readOnlySettings) {
-        jdbc.query("SELECT " + readOnlySettings + " AS dispatch_read_only", row -> {
-            if (!OFF.matcher(row.getString(1)).matches()) {
-                throw new SQLException("the server is read-only, like a standby or a former primary", "25006");
-            }
-        });
+        jdbc.query(selectReadOnly(readOnlySettings), Dialect::requireOff);
+    }
+
+    /** The alias lets a proxy route this query like those of our tables. */
+    static String selectReadOnly(String settings) {
+        return "SELECT " + settings + " AS dispatch_read_only";
+    }
+
+    static void requireOff(ResultSet readOnlySettings) throws SQLException {
+        if (!OFF.matcher(readOnlySettings.getString(1)).matches()) {
+            throw new SQLException("the server is read-only, like a standby or a former primary", "25006");
+        }
+    }
+
+    /** See {@link Database#queryByIndex}. */
+    <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
+        return queries.apply(jdbc);
     }
 
     /** The names of all tables in a schema. */

@@ -19,9 +19,10 @@ public final class PostgresqlDialect extends Dialect {
     private static final String SET_IDLE_TIMEOUT = "SET LOCAL idle_in_transaction_session_timeout = ";
     private static final String LOCK_TIMEOUT = "55P03";
 
-    /** For short arrays, the server would plan the statements of a save each time. Versions before 12 lack the setting. */
-    private static final String KEEP_PLANS = "SELECT length(set_config('plan_cache_mode', 'force_generic_plan', true))"
-            + " WHERE current_setting('plan_cache_mode', true) IS NOT NULL";
+    /** For short arrays, the server would plan the statements of a save each time. Versions before 12 lack the setting that prevents this. */
+    private static final String CONFIGURE_SAVE = """
+            SELECT set_config('idle_in_transaction_session_timeout', '%s', true), set_config('lock_timeout', '%s', true), \
+            CASE WHEN current_setting('plan_cache_mode', true) IS NOT NULL THEN set_config('plan_cache_mode', 'force_generic_plan', true) END""";
 
     /** Ends the sessions of this user that have changed a table, and wait for the rest of a statement. */
     private static final String END_STALLED = """
@@ -41,15 +42,20 @@ public final class PostgresqlDialect extends Dialect {
     @Override
     void beginSave(StatementPipeline pipeline) {
         pipeline.add(BEGIN);
-        pipeline.add(SET_IDLE_TIMEOUT + SAVE_IDLE_TIMEOUT.toMillis());
-        pipeline.add("SET LOCAL lock_timeout = " + SAVE_LOCK_TIMEOUT.toMillis());
-        pipeline.add(PostgresqlStatements.onPrimary(KEEP_PLANS));
+        pipeline.query(CONFIGURE_SAVE.formatted(SAVE_IDLE_TIMEOUT.toMillis(), SAVE_LOCK_TIMEOUT.toMillis()), row -> {});
     }
 
     @Override
     <T> T runOnPrimary(JdbcTemplate jdbc, Function<JdbcTemplate, T> statements) {
-        requireWritable(jdbc, "current_setting('transaction_read_only')");
-        return statements.apply(jdbc);
+        return ((StoreJdbcTemplate) jdbc)
+                .withPrelude(
+                        selectReadOnly("current_setting('transaction_read_only')"), Dialect::requireOff, statements);
+    }
+
+    @Override
+    <T> T runWithoutSorting(JdbcTemplate jdbc, Function<JdbcTemplate, T> queries) {
+        return ((StoreJdbcTemplate) jdbc)
+                .withPrelude("SELECT set_config('enable_sort', 'off', true)", row -> {}, queries);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.dispatch.grid.sql;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -32,6 +33,7 @@ public final class StatementPipeline {
     private final JdbcTemplate jdbc;
     private final boolean joinsStatements;
     private final List<Queued> queue = new ArrayList<>();
+    private boolean hasCommitted;
 
     public StatementPipeline(Dialect dialect, JdbcTemplate jdbc) {
         this.jdbc = jdbc;
@@ -66,6 +68,21 @@ public final class StatementPipeline {
         return jdbc;
     }
 
+    /** Runs the queued statements, and commits the {@linkplain Database#save save} unless one of them fails. */
+    public void commit() {
+        if (joinsStatements) {
+            add("COMMIT");
+            flush();
+        } else {
+            jdbc.execute("COMMIT");
+        }
+        hasCommitted = true;
+    }
+
+    boolean hasCommitted() {
+        return hasCommitted;
+    }
+
     /** Runs the queued statements. */
     public void flush() {
         if (queue.isEmpty()) {
@@ -82,8 +99,11 @@ public final class StatementPipeline {
                 return statement;
             }
             for (int index = 0; index < sent.size(); index++) {
-                boolean hasRows = index == 0 ? statement.execute() : statement.getMoreResults();
-                report(statement, hasRows, sent.get(index));
+                if (index == 0 ? statement.execute() : statement.getMoreResults()) {
+                    readRows(statement, sent.get(index).onRow());
+                } else {
+                    sent.get(index).onCount().accept(statement.getUpdateCount());
+                }
             }
             return statement;
         });
@@ -103,14 +123,10 @@ public final class StatementPipeline {
         }
     }
 
-    private static void report(PreparedStatement statement, boolean hasRows, Queued sent) throws SQLException {
-        if (!hasRows) {
-            sent.onCount().accept(statement.getUpdateCount());
-            return;
-        }
+    static void readRows(Statement statement, RowCallbackHandler onRow) throws SQLException {
         try (ResultSet rows = statement.getResultSet()) {
             while (rows.next()) {
-                sent.onRow().processRow(rows);
+                onRow.processRow(rows);
             }
         }
     }

@@ -7,11 +7,17 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Runs statements on one connection. Each is rewritten, has a {@link StatementTimeout}, and follows {@link PostgresqlStatements}. Not thread-safe. */
@@ -19,15 +25,36 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
     /** A batch has one timeout, but a driver may need a round trip for each row. */
     private static final int BATCH_ROWS = 200;
 
+    private static final Pattern WRITE = Pattern.compile("(INSERT|UPDATE|DELETE) ");
+
+    private record Prelude(String select, RowCallbackHandler onRow) {}
+
+    private final UnaryOperator<String> rewrite;
+    private final StatementTimeout timeout;
+    private final WaitListener waits;
+    private final boolean isPostgresql;
+    private final Deque<Prelude> preludes = new ArrayDeque<>();
+
     public StoreJdbcTemplate(Connection connection, UnaryOperator<String> rewrite, WaitListener waits)
             throws SQLException {
-        Interceptor interceptor = new Interceptor(
-                connection,
-                rewrite,
-                new StatementTimeout(connection),
-                waits,
-                PostgresqlStatements.appliesTo(connection));
-        setDataSource(new SingleConnectionDataSource(interceptor.as(Connection.class), false));
+        this.rewrite = rewrite;
+        this.timeout = new StatementTimeout(connection);
+        this.waits = waits;
+        this.isPostgresql = PostgresqlStatements.appliesTo(connection);
+        setDataSource(new SingleConnectionDataSource(new Interceptor(connection, false).as(Connection.class), false));
+    }
+
+    /**
+     * Runs statements on PostgreSQL, and sends another query ahead of each one that does not write. Both share a round trip and a
+     * transaction, so they also share a session behind a pooler. {@code onRow} sees its rows first, and may throw.
+     */
+    <T> T withPrelude(String select, RowCallbackHandler onRow, Function<JdbcTemplate, T> statements) {
+        preludes.addLast(new Prelude(PostgresqlStatements.onPrimary(select), onRow));
+        try {
+            return statements.apply(this);
+        } finally {
+            preludes.removeLast();
+        }
     }
 
     @Override
@@ -40,13 +67,17 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
     }
 
     /** The handler of a proxy for a connection, or for one of its statements. */
-    private record Interceptor(
-            Object target,
-            UnaryOperator<String> rewrite,
-            StatementTimeout timeout,
-            WaitListener waits,
-            boolean isPostgresql)
-            implements InvocationHandler {
+    private final class Interceptor implements InvocationHandler {
+        private final Object target;
+
+        /** Whether the target is a statement that was prepared with the preludes. */
+        private final boolean isPreparedWithPreludes;
+
+        Interceptor(Object target, boolean isPreparedWithPreludes) {
+            this.target = target;
+            this.isPreparedWithPreludes = isPreparedWithPreludes;
+        }
+
         <T> T as(Class<T> type) {
             return type.cast(Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {type}, this));
         }
@@ -55,22 +86,49 @@ public final class StoreJdbcTemplate extends JdbcTemplate {
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             boolean executes = method.getName().startsWith("execute");
             boolean needsFreshPlan = isPostgresql;
+            boolean hasPreludes = isPreparedWithPreludes;
             if (arguments != null
                     && arguments[0] instanceof String sql
                     && (executes || method.getName().equals("prepareStatement"))) {
                 needsFreshPlan = isPostgresql && PostgresqlStatements.needsFreshPlan(sql);
-                arguments[0] = rewrite.apply(isPostgresql ? PostgresqlStatements.onPrimary(sql) : sql);
+                hasPreludes = !preludes.isEmpty() && !WRITE.matcher(sql).lookingAt();
+                String first = hasPreludes
+                        ? preludes.stream().map(each -> each.select() + ";").collect(Collectors.joining())
+                        : "";
+                arguments[0] = first + rewrite.apply(isPostgresql ? PostgresqlStatements.onPrimary(sql) : sql);
             }
-            Object result = executes
-                    ? timeout.watch((Statement) target, () -> call(method, arguments))
-                    : call(method, arguments);
+            if (executes) {
+                return hasPreludes ? executeAfterPreludes(method, arguments) : execute(method, arguments);
+            }
+            Object result = call(method, arguments);
             if (result instanceof Statement statement && Statement.class.isAssignableFrom(method.getReturnType())) {
                 if (needsFreshPlan) {
                     PostgresqlStatements.planEachTime(statement);
                 }
-                return new Interceptor(statement, rewrite, timeout, waits, isPostgresql).as(method.getReturnType());
+                return new Interceptor(statement, hasPreludes).as(method.getReturnType());
             }
             return result;
+        }
+
+        /** Consumes the results of the preludes, so that the caller sees only its own. */
+        private Object executeAfterPreludes(Method method, Object @Nullable [] arguments) throws Throwable {
+            Statement statement = (Statement) target;
+            var unused =
+                    execute(method.getDeclaringClass().getMethod("execute", method.getParameterTypes()), arguments);
+            boolean hasRows = true;
+            for (Prelude prelude : preludes) {
+                StatementPipeline.readRows(statement, prelude.onRow());
+                hasRows = statement.getMoreResults();
+            }
+            return switch (method.getName()) {
+                case "execute" -> hasRows;
+                case "executeQuery" -> statement.getResultSet();
+                default -> statement.getUpdateCount();
+            };
+        }
+
+        private @Nullable Object execute(Method method, Object @Nullable [] arguments) throws Throwable {
+            return timeout.watch((Statement) target, () -> call(method, arguments));
         }
 
         private @Nullable Object call(Method method, Object @Nullable [] arguments) throws Throwable {

@@ -29,13 +29,15 @@ final class MarkTable {
             + "SELECT ?, ?, ?, ? WHERE NOT EXISTS (SELECT 1 FROM dispatch_marks WHERE kind = ? AND roster = ?)";
 
     /** Unlike an update with a join, an upsert locks the rows in the order of the arrays. */
-    private static final String MOVE_ARRAYS = """
+    private static final String MOVE_ARRAYS =
+            """
             WITH moves (kind, roster, changes, hash, next_changes, next_hash) AS \
-            (SELECT * FROM unnest(?::text[], ?::int8[], ?::int8[], ?::int8[], ?::int8[], ?::int8[])) \
-            INSERT INTO dispatch_marks AS old (kind, roster, changes, hash) SELECT kind, roster, next_changes, next_hash FROM moves \
+            (SELECT * FROM unnest(?::text[], ?::int8[], ?::int8[], ?::int8[], ?::int8[], ?::int8[])), \
+            moved AS (INSERT INTO dispatch_marks AS old (kind, roster, changes, hash) SELECT kind, roster, next_changes, next_hash FROM moves \
             WHERE changes = coalesce((SELECT m.changes FROM dispatch_marks m WHERE m.kind = moves.kind AND m.roster = moves.roster), 0) \
             ON CONFLICT (kind, roster) DO UPDATE SET changes = excluded.changes, hash = excluded.hash \
-            WHERE (old.kind, old.roster, old.changes, old.hash) IN (SELECT kind, roster, changes, hash FROM moves)""";
+            WHERE (old.kind, old.roster, old.changes, old.hash) IN (SELECT kind, roster, changes, hash FROM moves) RETURNING 1) \
+            %s FROM moved""".formatted(Fence.select("count(*)", "(SELECT count(*) FROM moves)", Fence.STALE_MARK));
 
     /** The compare-and-set of one mark. */
     record Move(String kind, int roster, Mark from, Mark to) {
@@ -66,7 +68,7 @@ final class MarkTable {
     }
 
     /**
-     * Moves the marks that are as expected, and locks them until the transaction ends.
+     * Moves the marks that are as expected, and locks them until the transaction ends. On PostgreSQL, any other mark fails at the {@link Fence}.
      *
      * @param moves in the order of the primary key, which keeps two instances from a deadlock
      * @param moved is told how many marks each statement has moved

@@ -12,6 +12,7 @@ import dev.dispatch.engine.store.save.FencedTable.StaleMark;
 import dev.dispatch.grid.roster.OutboxReceipt;
 import dev.dispatch.grid.roster.RosterId;
 import dev.dispatch.grid.sql.Database;
+import dev.dispatch.grid.sql.Dialect;
 import dev.dispatch.grid.sql.RejectedRowSearch;
 import dev.dispatch.grid.sql.StatementPipeline;
 import dev.dispatch.grid.sql.StoreException;
@@ -36,7 +37,8 @@ final class SaveTransaction {
     private static final int CHUNK_ROWS = 1_000;
     private static final int CHUNK_BYTES = 2 << 20;
 
-    static final String SELECT_EPOCH = "SELECT epoch FROM dispatch_cluster WHERE name = ?";
+    private static final String FROM_CLUSTER = " FROM dispatch_cluster WHERE name = ?";
+    static final String SELECT_EPOCH = "SELECT epoch" + FROM_CLUSTER;
 
     private final Database database;
     private final String cluster;
@@ -68,7 +70,7 @@ final class SaveTransaction {
 
     Outcome run() {
         try {
-            return database.writeIf(pipeline -> save(pipeline, changes), Committed.class::isInstance);
+            return save(changes, StatementPipeline::commit);
         } catch (StoreException e) {
             if (e.getCause() instanceof SQLException cause) {
                 if (database.dialect().rejectsRow(cause)) {
@@ -80,18 +82,41 @@ final class SaveTransaction {
         }
     }
 
-    private Outcome save(StatementPipeline pipeline, List<RowChange> rows) {
+    /** {@code end} gets the pipeline of a save that is not known to be stale. */
+    private Outcome save(List<RowChange> rows, Consumer<StatementPipeline> end) {
+        try {
+            return database.save(pipeline -> {
+                Outcome outcome = queue(pipeline, rows);
+                if (outcome instanceof Committed) {
+                    end.accept(pipeline);
+                }
+                return outcome;
+            });
+        } catch (StoreException e) {
+            return Fence.outcomeOf(e).orElseThrow(() -> e);
+        }
+    }
+
+    /** Other databases than PostgreSQL run each statement at once, so their results tell whether the save is stale. */
+    private Outcome queue(StatementPipeline pipeline, List<RowChange> rows) {
+        Dialect dialect = database.dialect();
+        boolean hasFence = dialect == Dialect.POSTGRESQL;
         AtomicLong moved = new AtomicLong();
-        MarkTable.move(database.dialect(), pipeline, moves, moved::addAndGet);
+        MarkTable.move(dialect, pipeline, moves, moved::addAndGet);
         write(pipeline, rows);
         if (!receipts.isEmpty()) {
-            OutboxTable.delete(database.dialect(), pipeline, receipts);
+            OutboxTable.delete(dialect, pipeline, receipts);
         }
         AtomicLong storedEpoch = new AtomicLong();
         if (epoch != 0) {
-            database.dialect().selectForShare(pipeline, "dispatch_cluster", SELECT_EPOCH, cluster, storedEpoch::set);
+            String select = hasFence
+                    ? Fence.select("max(epoch)", String.valueOf(epoch), Fence.STALE_EPOCH) + FROM_CLUSTER
+                    : SELECT_EPOCH;
+            dialect.selectForShare(pipeline, "dispatch_cluster", select, cluster, storedEpoch::set);
         }
-        pipeline.flush();
+        if (hasFence) {
+            return new Committed();
+        }
         if (storedEpoch.get() != epoch) {
             return new StaleEpoch();
         }
@@ -125,11 +150,11 @@ final class SaveTransaction {
 
     /** Commits nothing. Throws the failure again if it is not that of certain rows. */
     private Outcome findRejected(StoreException failure, SQLException cause) {
-        Outcome withoutRows = database.writeIf(pipeline -> save(pipeline, List.of()), outcome -> false);
+        Outcome withoutRows = save(List.of(), StatementPipeline::flush);
         if (!(withoutRows instanceof Committed)) {
             return withoutRows;
         }
-        Map<WorkerId, String> reasons = database.writeIf(pipeline -> search(pipeline, cause), found -> false);
+        Map<WorkerId, String> reasons = database.save(pipeline -> search(pipeline, cause));
         if (reasons.isEmpty()) {
             throw failure;
         }

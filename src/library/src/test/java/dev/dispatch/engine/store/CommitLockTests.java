@@ -14,6 +14,7 @@ import dev.dispatch.engine.store.save.FencedTable.Committed;
 import dev.dispatch.engine.store.save.FencedTable.Outcome;
 import dev.dispatch.engine.store.save.FencedTable.StaleEpoch;
 import dev.dispatch.grid.roster.RosterId;
+import dev.dispatch.grid.sql.Database;
 import dev.dispatch.grid.sql.StatementPipeline;
 import dev.dispatch.grid.sql.StoreException;
 import dev.dispatch.testing.DatabaseSource;
@@ -133,7 +134,7 @@ class CommitLockTests {
     }
 
     @ParameterizedTest
-    @DatabaseSource({"POSTGRESQL | 2", "MYSQL | 11", "MARIADB | 11"})
+    @DatabaseSource({"POSTGRESQL | 1", "MYSQL | 11", "MARIADB | 11"})
     void roundTripsDoNotGrowWithTheRosters(TestDatabase database, int roundTrips) throws IOException {
         open(database);
         try (FreezingProxy proxy = new FreezingProxy(url)) {
@@ -150,6 +151,25 @@ class CommitLockTests {
                         0);
 
                 assertThat(proxy.roundTrips).hasValue(roundTrips);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @DatabaseSource({"POSTGRESQL"})
+    void readSharesItsRoundTripWithTheCheckOfTheServer(TestDatabase database) throws IOException {
+        open(database);
+        try (FreezingProxy proxy = new FreezingProxy(url)) {
+            Database counted = stores.opened(stores.pool(proxy.url)).database();
+            String show = "SELECT current_setting(?)";
+            for (int run = 0; run < 12; run++) { // until the driver would prepare the statements
+                proxy.roundTrips.set(0);
+
+                String byIndex = counted.queryByIndex(jdbc -> jdbc.queryForObject(show, String.class, "enable_sort"));
+                String plain = counted.query(jdbc -> jdbc.queryForObject(show, String.class, "enable_sort"));
+
+                assertThat(List.of(byIndex, plain)).containsExactly("off", "on");
+                assertThat(proxy.roundTrips).hasValue(2);
             }
         }
     }

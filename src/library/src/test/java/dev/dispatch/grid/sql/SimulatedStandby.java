@@ -23,6 +23,6 @@ public final class SimulatedStandby {
                 }
             }
         };
-        return Dialect.POSTGRESQL.runOnPrimary(standby, jdbc -> query.get());
+        return Dialect.MYSQL.runOnPrimary(standby, jdbc -> query.get());
     }
 }
