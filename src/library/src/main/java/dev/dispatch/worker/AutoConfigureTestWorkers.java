@@ -25,6 +25,9 @@ import org.springframework.context.annotation.Import;
  *
  * <p>Beans can inject that clock as a {@link java.time.Clock}. It replaces each bean that is a system clock, such as {@code Clock.systemUTC()}, and
  * keeps the zone of that bean. A fixed, mocked or custom clock stays as it is.
+ *
+ * <p>{@code @DataJpaTest} rolls each test back, so the changes of {@link Workers#onCommit} do not happen. To commit, use
+ * {@code TestTransaction.flagForCommit()} and {@code TestTransaction.end()}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -5,7 +5,8 @@ package dev.dispatch.worker;
  * in the order of the calls. {@link Workers#afterTurn} ties the same changes to a turn; the rules for transactions do not apply there.
  *
  * <p>With {@code dispatch.store.type=application} and a transaction on that database, a change survives any crash, and takes effect some
- * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it.
+ * milliseconds after the commit. Otherwise a callback makes it after the commit, and a crash in between loses it. If that change
+ * fails, Dispatch only logs the failure. Callbacks of different transactions can overtake each other.
  *
  * <p>Without a transaction, a change is made at once; if earlier ones of its name still wait, it follows them.
  *

@@ -24,8 +24,12 @@ import java.lang.annotation.Target;
  * {@code dispatch.workers.recurring.timeout} for all. The same holds for {@code max-attempts}, {@code retry-after} and
  * {@code max-retry-after}.
  *
- * <p>Set either {@link #every} or {@link #cron}. All values can have placeholders, and the schedule {@code "-"} disables
- * the job. Disable a job at all instances or at none, because it waits while its owner lacks it.
+ * <p>Set either {@link #every} or {@link #cron}. All values can have placeholders, but no SpEL. The schedule
+ * {@code "-"} disables the job. Disable a job at all instances or at none, because it waits while its owner lacks it.
+ *
+ * <p>If a deploy changes the schedule, a missed run is dropped, unless it is also due by the new schedule. A failed run
+ * is still retried. If no instance has the method any more, the job is terminated. But an application without any job
+ * leaves the stored jobs alone, because they may belong to another application.
  *
  * <p>The method must return only when its work is done. So the start is refused if it is {@code @Async} or a Kotlin
  * {@code suspend} function, or returns a future or a publisher. The start is also refused if the method has

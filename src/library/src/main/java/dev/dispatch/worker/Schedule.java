@@ -14,7 +14,8 @@ import java.time.ZoneId;
  * Says when turns are due. If several turns are missed, one late turn replaces them.
  *
  * <p>An update that leaves the schedule as it is keeps the deadline, except with {@link #once}. If a deploy changes the schedule of a state,
- * the new one applies within seconds; a turn that is due or {@linkplain Turn#next chosen} comes first.
+ * the new one applies within seconds; a turn that is due or {@linkplain Turn#next chosen} comes first. If a shorter interval makes many workers
+ * overdue, Dispatch spreads their turns over that interval.
  *
  * <p>Times are rounded up to a millisecond. A busy kind takes its turns in batches, which delays a turn by up to 125 ms,
  * and by at most 1/16 of the shortest interval among the workers that have just run.

@@ -23,7 +23,10 @@ public interface Turn {
     /** Sets when the next scheduled turn is due, instead of the schedule. Applies once, and only if this attempt succeeds. An update that changes the schedule replaces it, as does any update with {@link Schedule#once}. */
     void next(Duration delay);
 
-    /** Removes the worker when this attempt succeeds. */
+    /**
+     * Removes the worker when this attempt succeeds. Its waiting messages go to a new worker with the state from
+     * {@link Receiver#initial}. If that state is null, they become dead letters. In both cases, repeats are dropped.
+     */
     void finish();
 
     /** The number of this attempt: 1 at first, and one more after each failure. */

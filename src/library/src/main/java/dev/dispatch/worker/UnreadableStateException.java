@@ -1,6 +1,24 @@
 package dev.dispatch.worker;
 
-/** The state of a worker does not fit its type in this version of the application. The state is unchanged; {@link Workers#put} replaces it. */
+/**
+ * The state of a worker does not fit its type in this version of the application. The state is unchanged;
+ * {@link Workers#put} replaces it.
+ *
+ * <p>A value is read exactly, or not at all, in states and in messages:
+ *
+ * <ul>
+ *   <li>An integer type cannot hold a fraction, or a number outside its range.
+ *   <li>{@code float} and {@code double} cannot hold a number with more digits than they keep.
+ *   <li>A primitive cannot hold null. To read null as 0 or false, add {@code @JsonSetter(nulls = Nulls.AS_EMPTY)}.
+ *   <li>{@code LocalDate} and {@code LocalTime} cannot hold a date with a time.
+ *   <li>{@code LocalDateTime} cannot hold a time with an offset or a zone.
+ *   <li>{@code Instant} cannot hold an offset other than UTC.
+ *   <li>{@code Date} cannot hold a fraction of a millisecond.
+ *   <li>A {@code Set} cannot hold equal elements.
+ * </ul>
+ *
+ * <p>To convert such values on purpose, give the field a converter or a deserializer with {@code @JsonDeserialize}.
+ */
 public final class UnreadableStateException extends IllegalStateException {
     private final String name;
 

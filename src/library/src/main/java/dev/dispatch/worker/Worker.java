@@ -21,12 +21,37 @@ package dev.dispatch.worker;
  * <p>Different workers run in parallel, so the bean must be thread-safe. The attempts of one worker overlap only after a freeze or a
  * network split.
  *
+ * <h2>States</h2>
+ *
+ * <p>Dispatch writes each state as JSON, and refuses it unless it comes back equal:
+ *
+ * <ul>
+ *   <li>Exclude a field with {@code transient} or {@code @JsonIgnore}.
+ *   <li>A sealed interface in a state needs {@code @JsonTypeInfo(use = Id.SIMPLE_NAME)}.
+ *   <li>A collection comes back as its declared type. So declare a {@code LinkedHashSet} if the order matters.
+ *   <li>An {@code Optional} that is null comes back empty.
+ *   <li>A field of type {@code Object} can hold only the types of JSON. A {@code Long} in such a field can come back as an
+ *       {@code Integer}, so cast it to {@code Number}.
+ *   <li>Kotlin needs {@code jackson-module-kotlin}. For {@code kotlin.time.Duration}, declare a {@code KotlinModule} bean
+ *       with {@code KotlinFeature.UseJavaDurationConversion}.
+ * </ul>
+ *
  * <p>For states, Dispatch overrides the settings of the mapper that would lose information. So a {@code BigDecimal} keeps
  * its scale, a time keeps its zone, and an empty list does not become null. Your own format or serializer may truncate a
  * time, but must not round a number.
  *
- * <p>An {@code Optional} that is null comes back empty. A field of type {@code Object} can hold only the types of JSON. A
- * {@code Long} in such a field can come back as an {@code Integer}, so cast it to {@code Number}.
+ * <h2>Deploys</h2>
+ *
+ * <p>An instance preserves the fields that only another version knows, also with {@code ignoreUnknown}. But if it changes
+ * an element of a collection, that element loses such fields in two cases:
+ *
+ * <ul>
+ *   <li>The same turn or call also changes the size of the collection.
+ *   <li>The collection is a set, and the same turn or call also changes another element.
+ * </ul>
+ *
+ * <p>The start is refused if the naming strategy of the mapper has changed. A custom strategy that only adds a prefix or
+ * suffix is not detected, so add {@code @JsonAlias} with the old names before you deploy one.
  *
  * @param <S> the state: a record, or any other immutable type that Jackson can write and read. A state that would not come back equal is refused
  */
@@ -43,7 +68,12 @@ public interface Worker<S> {
      * inside this method.
      *
      * <p>Dispatch clears the MDC, the locale and the user of Spring Security between turns, but no other {@code ThreadLocal}.
-     * A turn that ignores the interrupt at its {@code timeout} still counts toward the {@code limit} of its kind.
+     *
+     * <p>A turn that ignores the interrupt at its {@code timeout} still counts toward the {@code limit} of its kind. If it
+     * then returns a state, that state is committed.
+     *
+     * <p>Turns leave a fifth of each HikariCP pool to the application. So a turn can wait before it takes its first
+     * connection, and that wait does not count toward its {@code timeout}. Turns may always ask for a quarter of the pool.
      */
     S turn(S state, Turn turn) throws Exception;
 

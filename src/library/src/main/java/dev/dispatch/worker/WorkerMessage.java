@@ -9,13 +9,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A message is stored under the simple name of its class. It waits if the receiving instance does not know that name or one of its
  * fields. So keep the name of a renamed class with {@code @JsonTypeName}, and name a removed field in {@code @JsonIgnoreProperties}.
  *
+ * <p>A message does not store what only a getter computes. So a deploy can add or remove a method such as {@code isLarge()}.
+ *
  * @see Receiver
  */
 public interface WorkerMessage<S> {
 
     /**
      * Returns a key of 1 to 200 characters by which repeats are dropped, or null. A worker handles only one message with this key. The key counts from the
-     * first success until {@code keep-keys} has passed, even if the worker ends meanwhile.
+     * first success until {@code keep-keys} has passed, even if the worker ends meanwhile. So a message that has failed for good can be
+     * sent again with the same key.
      *
      * <p>A key must not contain U+0000 or an unpaired surrogate. In Kotlin, a property of this name is not enough: add
      * {@code override fun idempotencyKey() = idempotencyKey}.

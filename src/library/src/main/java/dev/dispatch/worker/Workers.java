@@ -10,7 +10,9 @@ import java.util.stream.Stream;
  * Enlists, finds and steers the workers of one kind, from any instance. Inject it by the type of the state, as in {@code Workers<Site>}; if
  * several kinds share that type, add {@code @Qualifier} with the name of the kind.
  *
- * <p>Names have 1 to 64 characters. Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer
+ * <p>Names have 1 to 64 characters. Dispatch trims them, and replaces several blanks in a row by one.
+ *
+ * <p>Every method can throw a {@link WorkersUnavailableException} if the other instances do not answer
  * within ten seconds, if this instance is stopping or may not act, if the store rejects the worker, or if new states do not fit into the heaps.
  * The change may still be made then, but never twice.
  *
@@ -45,6 +47,9 @@ public interface Workers<S> {
      * <p>The message is sent even if the caller's transaction or turn fails later, so this method warns once if it is called there. Use
      * {@link #onCommit} or {@link #afterTurn} instead.
      *
+     * <p>While the store is away, a message with an idempotency key waits in the mailbox. If its worker does not exist,
+     * this method throws a {@link WorkersUnavailableException} instead, because it cannot check the key.
+     *
      * @throws NoSuchElementException if there is no such worker, and {@link Receiver#initial} returns null
      * @throws MailboxFullException if the mailbox already has {@code max-messages} messages
      * @throws IllegalArgumentException if the kind does not receive this message, or if the message or its key is invalid
@@ -59,6 +64,9 @@ public interface Workers<S> {
      * It refuses the same messages as {@link #send}.
      *
      * <p>The outcome is as safe as any other change when this method returns, or throws a {@link MessageFailedException}.
+     *
+     * <p>In a read-only transaction, this method throws a {@link WorkersUnavailableException} if the waiting callers would
+     * hold all connections of the pool, because a receiver may need one.
      *
      * <p>If the last state of an ended worker is no longer kept, a repeat returns the state from {@link Receiver#initial}, or
      * throws a {@link NoSuchElementException} if that state is null.
@@ -86,6 +94,9 @@ public interface Workers<S> {
      *
      * <p>The changes are as safe as the new state. Each takes effect once, shortly after the turn, and those of one name take effect in the order of
      * the calls. They ignore the transactions of Spring. After the turn has ended, the methods of the result throw an {@link IllegalStateException}.
+     *
+     * <p>One turn can make 10,000 changes, with 16 MB in all. Spread a larger fan-out over several turns with
+     * {@link Turn#next}.
      *
      * @param turn as Dispatch has passed it to the running method
      */
@@ -145,7 +156,10 @@ public interface Workers<S> {
      */
     boolean pause(String name);
 
-    /** Ends a pause, and returns false if there is no such worker. */
+    /**
+     * Ends a pause, and returns false if there is no such worker. If the worker has given up, its turn gets
+     * {@code max-attempts} new attempts, with the same {@link Turn#id}.
+     */
     boolean resume(String name);
 
     /** Removes a worker, and returns false if there is none of this name. Its waiting messages become dead letters. */
