@@ -190,8 +190,9 @@ class StoreRecipeTests {
 
     /** Runs the scripts: on PostgreSQL by Flyway, as copies with other numbers. */
     private void migrate(TestDatabase database, String url) throws IOException {
-        Resource[] scripts =
-                new PathMatchingResourcePatternResolver().getResources("classpath*:" + database.scripts + "/*.sql");
+        String name = Path.of(database.scripts).getFileName().toString();
+        String location = documented("dispatch/db/").replace("<database>", name);
+        Resource[] scripts = new PathMatchingResourcePatternResolver().getResources("classpath*:" + location + "*.sql");
         Arrays.sort(scripts, Comparator.comparing(script -> String.valueOf(script.getFilename())));
         if (database != TestDatabase.POSTGRESQL) {
             new ResourceDatabasePopulator(scripts).execute(TestDatabase.connect(url));
