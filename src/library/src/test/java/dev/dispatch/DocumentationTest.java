@@ -47,6 +47,11 @@ class DocumentationTest {
     private static final Pattern FIRST_CELL = Pattern.compile("(?m)^\\| (`[^|]+)\\|");
     private static final Pattern FOREIGN_WORD =
             Pattern.compile("(?i)\\b(centers?|(super)?hero(es)?|city|cities|beats?|patrols?|rosters?)\\b");
+    private static final Pattern COMMIT = Pattern.compile("\\b(?=\\d*[a-f])(?=[a-f]*\\d)[\\da-f]{7,40}\\b");
+    private static final Pattern FORMER_ARTIFACT_OR_TYPE =
+            Pattern.compile("dev\\.dispatch:dispatch(?!-)|RegistryUnavailableException");
+    /** Centers still use these names. */
+    private static final Pattern FORMER_NAME_IN_LIBRARY = Pattern.compile("`[^`\n]*\\b(city|centers?)\\b[^`\n]*`");
 
     record Page(Path path, String text) {
 
@@ -141,7 +146,19 @@ class DocumentationTest {
                 .isEmpty();
     }
 
-    /** Released names of fields and settings may have these words. */
+    @Test
+    void onlyUpgradingMentionsCommitsAndFormerNames() {
+        Stream<Found> anywhere = documents()
+                .filter(page -> !page.path().equals(DOCS.resolve("upgrading.md")))
+                .flatMap(page -> Stream.concat(page.find(COMMIT), page.find(FORMER_ARTIFACT_OR_TYPE)));
+        Stream<Found> inLibrary = pages().filter(
+                        page -> LIBRARY.equals(page.path().getParent()))
+                .flatMap(page -> page.find(FORMER_NAME_IN_LIBRARY));
+
+        assertThat(Stream.concat(anywhere, inLibrary)).isEmpty();
+    }
+
+    /** Code is left out, because it may quote the log. */
     @Test
     void guidesOfTheLibraryUseOnlyItsWords() {
         assertThat(pages().filter(page -> LIBRARY.equals(page.path().getParent()))
